@@ -11,7 +11,7 @@ import { NodeError } from '../node-error.ts';
 
 interface ReservedPorts {
   readonly ports: readonly number[];
-  /** Without it, the ports are reserved until the process ends. */
+  /** Gives the ports back. Without this call, they stay reserved until the process ends. */
   readonly release: () => Promise<void>;
 }
 
@@ -58,7 +58,7 @@ async function reservePorts(host: string, count: number, randomness: Randomness)
         throw new NodeError('portInUse', `no free ports were found on ${host} for the nodes of the cluster`);
       const first = clusterPortsFirst + (nextBlock % blocks) * clusterPortsPerBlock;
       nextBlock += 1;
-      const claim = await hold(host, first);
+      const claim = await tryListen(host, first);
       if (claim === undefined) continue;
       claims.push(claim.unref());
       for (let port = first + 1; port < first + clusterPortsPerBlock && ports.length < count; port += 1)
@@ -72,7 +72,7 @@ async function reservePorts(host: string, count: number, randomness: Randomness)
 }
 
 async function isFree(host: string, port: number): Promise<boolean> {
-  const server = await hold(host, port);
+  const server = await tryListen(host, port);
   if (server !== undefined) await close(server);
   return server !== undefined;
 }
@@ -81,8 +81,8 @@ function close(server: Server): Promise<unknown> {
   return new Promise((resolve) => server.close(resolve));
 }
 
-/** Undefined if the port is in use, or reserved: Windows keeps ranges of ports for Hyper-V, and refuses them with EACCES. */
-function hold(host: string, port: number): Promise<Server | undefined> {
+/** Listens on a port. Undefined if it is in use or reserved: Windows keeps ranges for Hyper-V, and refuses them with EACCES. */
+function tryListen(host: string, port: number): Promise<Server | undefined> {
   return new Promise((resolve, reject) => {
     const server = createServer((socket) => socket.destroy());
     server.on('error', (error: NodeJS.ErrnoException) => {

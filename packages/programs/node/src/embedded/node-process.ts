@@ -10,7 +10,7 @@ export class NodeProcess {
     this.#reportEnd = resolve;
   });
 
-  /** From now on its code has no effect. */
+  /** Ends the process. From now on, its code has no effect. */
   end(): void {
     this.life.end();
     this.#reportEnd();

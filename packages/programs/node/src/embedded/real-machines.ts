@@ -103,7 +103,7 @@ function clientPlatform(): ClusterClientPlatform {
   };
 }
 
-/** The connections of a machine. */
+/** The connections of a machine. `around` wraps its network, so that peers can call each other in memory. */
 interface Connections {
   readonly links: RpcLinks;
   readonly around: (rpc: RpcNetwork) => RpcNetwork;
@@ -157,7 +157,7 @@ class RealMachine implements Machine {
   }
 
   resume(): void {
-    this.#process?.life.resume(eachInItsTurn);
+    this.#process?.life.resume(immediateTimers);
   }
 
   #wrap(platform: Platform, life: Life): Platform {
@@ -165,7 +165,7 @@ class RealMachine implements Machine {
     const { links, around } = this.#connections;
     return {
       ...platform,
-      timers: ownTimers(platform.timers, life),
+      timers: timersOfProcess(platform.timers, life),
       files: livingFiles(platform.files, life),
       keyValueStores: livingStores(platform.keyValueStores, life),
       bytes: livingBytes(platform.bytes, life),
@@ -178,9 +178,9 @@ class RealMachine implements Machine {
     };
   }
 
-  /** A paused node continues, because it has to stop itself. */
+  /** Stops the node cleanly. A paused node is resumed first, because it has to run its own stop. */
   async #stop(process: NodeProcess, node: Node): Promise<void> {
-    process.life.resume(eachInItsTurn);
+    process.life.resume(immediateTimers);
     try {
       await process.stopped(node.stop());
     } finally {
@@ -196,7 +196,8 @@ class RealMachine implements Machine {
   }
 }
 
-const eachInItsTurn: Pick<Timers, 'after'> = {
+/** Runs each event that was held back during a pause in its own turn of the event loop. */
+const immediateTimers: Pick<Timers, 'after'> = {
   after: (_, task) => {
     const turn = setImmediate(task);
     return { cancel: () => clearImmediate(turn) };
@@ -204,19 +205,19 @@ const eachInItsTurn: Pick<Timers, 'after'> = {
 };
 
 /** Timers that are cancelled at the end of the process. Code that still runs after it gets none. */
-function ownTimers(timers: Timers, life: Life): Timers {
+function timersOfProcess(timers: Timers, life: Life): Timers {
   const pending = new Set<Timer>();
   let isOver = false;
   life.owns(Promise.resolve(), async () => {
     isOver = true;
     for (const timer of pending) timer.cancel();
   });
-  const living = life.timers(timers);
+  const guardedTimers = life.timers(timers);
   return {
-    ...living,
+    ...guardedTimers,
     after: (delayMs, fire) => {
       if (isOver) return { cancel: () => undefined };
-      const timer = living.after(delayMs, () => {
+      const timer = guardedTimers.after(delayMs, () => {
         pending.delete(timer);
         fire();
       });

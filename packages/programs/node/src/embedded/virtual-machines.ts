@@ -165,7 +165,7 @@ class SelfTimedMachine implements Machine {
     };
   }
 
-  /** A paused node continues, because it has to stop itself. */
+  /** Stops the node cleanly. A paused node is resumed first, because it has to run its own stop. */
   async #stop(node: AssembledNode): Promise<void> {
     if (this.#machine.node !== node) return;
     this.#machine.resume();

@@ -33,7 +33,7 @@ export class HoldingsFile {
   readonly #ports: Ports;
   readonly #path: string;
   readonly #isSessionOpen: (sessionId: number) => boolean;
-  /** `stream` is the last one that has reported the holding. */
+  /** The holdings by `keyOf`. `stream` identifies the last stream that has reported the holding. */
   readonly #entries = new Map<string, { readonly holding: Holding; readonly stream: object }>();
   /** Opened with the first client, so that a holding is saved by a single write, before its client can act on it. */
   #file: Promise<FileHandle> | undefined;
@@ -78,7 +78,7 @@ export class HoldingsFile {
     await this.#file?.then((file) => file.close()).catch(() => undefined);
   }
 
-  /** A session outlives the stream that has opened it, and can end without a request. */
+  /** Forgets the sessions that have ended. `remove` misses them, because a session outlives its stream and can expire by itself. */
   #dropEndedSessions(): void {
     for (const [key, { holding }] of this.#entries)
       if (holding.kind === 'session' && !this.#isSessionOpen(holding.sessionId)) this.#entries.delete(key);

@@ -19,7 +19,7 @@ export async function releaseHoldings(
   const time = { clock, timers: keepAliveTimers };
   const polling = { intervalMs: releaseRetryMs, timeoutMs: releaseWaitMsMax };
   const releasing = holdings.map((holding) =>
-    pollUntil(time, polling, async () => !isPassing(await release(services, holding))).catch((error: unknown) =>
+    pollUntil(time, polling, async () => !shouldRetry(await release(services, holding))).catch((error: unknown) =>
       logger.warn('holdings.release_failed', { ...holding, reason: messageOf(error) }),
     ),
   );
@@ -27,8 +27,8 @@ export async function releaseHoldings(
   logger.info('holdings.released', { count: holdings.length });
 }
 
-/** The coordinators are still loading at a start. Any other error means that there is nothing to release here. */
-function isPassing(code: ErrorCode): boolean {
+/** Retriable errors are normal while the coordinators load. Any other error means that this node has nothing to release. */
+function shouldRetry(code: ErrorCode): boolean {
   const isElsewhere = code === ErrorCode.NOT_COORDINATOR || code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   return code !== ErrorCode.NONE && !isElsewhere && describeError(code).retriable;
 }

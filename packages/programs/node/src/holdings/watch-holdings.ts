@@ -104,7 +104,7 @@ export function watchHoldings(channel: RpcChannel, file: HoldingsFile): RpcChann
           handler.ended();
         },
         failed: (error) => {
-          // A node that has failed ends all streams, and its application then exits with all that it holds.
+          // Keep the holding after `unavailable`: the node has failed, and the next start must release what its application held.
           finish(error.code !== 'unavailable');
           handler.failed(error);
         },

@@ -13,19 +13,19 @@ interface RelayedCall {
 }
 
 export class CallRelay {
-  readonly #open = new Map<number, RelayedCall>();
+  readonly #openCalls = new Map<number, RelayedCall>();
   readonly #calls: CallsOnBehalf;
   readonly #link: Link<RoutesFunctions>;
 
   readonly functions: CallFunctions = {
     openCall: (id, head) => this.#openCall(id, head),
     writeCall: (id, bytes) => {
-      const call = this.#open.get(id);
-      // The bytes are a part of their batch, which a cached record must not keep in memory.
+      const call = this.#openCalls.get(id);
+      // Copy the bytes. They are a view of the link's whole batch, which a cached record would otherwise keep in memory.
       if (call === undefined || call.stream.write(new Uint8Array(bytes))) return undefined;
       return new Promise((resolve) => void call.blocked.push(resolve));
     },
-    endCall: (id) => this.#open.get(id)?.stream.end(),
+    endCall: (id) => this.#openCalls.get(id)?.stream.end(),
     abortCall: (id) => this.#forget(id)?.stream.abort(new RpcError('cancelled', 'the client gave up the call')),
   };
 
@@ -35,16 +35,16 @@ export class CallRelay {
   }
 
   close(): void {
-    for (const id of [...this.#open.keys()]) this.functions.abortCall(id);
+    for (const id of [...this.#openCalls.keys()]) this.functions.abortCall(id);
   }
 
   #openCall(id: number, head: CallHead): void {
     const blocked: RelayedCall['blocked'] = [];
-    let untakenBytes = 0;
-    const taken = (bytes: number): void => {
-      const wasFull = untakenBytes >= linkCallWindowBytes;
-      untakenBytes -= bytes;
-      if (wasFull && untakenBytes < linkCallWindowBytes) this.#open.get(id)?.stream.resume();
+    let unacknowledgedBytes = 0;
+    const onAcknowledged = (bytes: number): void => {
+      const wasFull = unacknowledgedBytes >= linkCallWindowBytes;
+      unacknowledgedBytes -= bytes;
+      if (wasFull && unacknowledgedBytes < linkCallWindowBytes) this.#openCalls.get(id)?.stream.resume();
     };
     const end = (error?: RpcError): void => {
       this.#forget(id);
@@ -53,10 +53,10 @@ export class CallRelay {
     const handler: RpcStreamHandler<Uint8Array> = {
       message: (bytes) => {
         const { length } = bytes;
-        untakenBytes += length;
-        if (untakenBytes >= linkCallWindowBytes) this.#open.get(id)?.stream.pause();
+        unacknowledgedBytes += length;
+        if (unacknowledgedBytes >= linkCallWindowBytes) this.#openCalls.get(id)?.stream.pause();
         this.#link.ask('callMessage', id, bytes).then(
-          () => taken(length),
+          () => onAcknowledged(length),
           () => this.functions.abortCall(id),
         );
       },
@@ -67,15 +67,15 @@ export class CallRelay {
       failed: end,
     };
     try {
-      this.#open.set(id, { stream: this.#calls.open(head, handler), blocked });
+      this.#openCalls.set(id, { stream: this.#calls.open(head, handler), blocked });
     } catch (error) {
       end(asRpcError(error));
     }
   }
 
   #forget(id: number): RelayedCall | undefined {
-    const call = this.#open.get(id);
-    this.#open.delete(id);
+    const call = this.#openCalls.get(id);
+    this.#openCalls.delete(id);
     for (const resolve of call?.blocked.splice(0) ?? []) resolve();
     return call;
   }

@@ -25,7 +25,7 @@ import type { CallHead } from './link-functions.ts';
 const asBytes: MessageCodec<Uint8Array> = { encode: (bytes) => bytes, decode: (bytes) => bytes };
 
 /** Carries the messages of a public method. The metadata names that method and the caller. */
-const carrying: RpcMethod<Uint8Array, Uint8Array> = {
+const onBehalfMethod: RpcMethod<Uint8Array, Uint8Array> = {
   path: '/ottla.peer.v1.OnBehalf/Call',
   kind: 'bidirectional',
   request: asBytes,
@@ -34,7 +34,7 @@ const carrying: RpcMethod<Uint8Array, Uint8Array> = {
 const methodKey = 'ottla-method';
 const callerKey = 'ottla-caller';
 
-const ignoring: RpcStreamHandler<unknown> = {
+const noopHandler: RpcStreamHandler<unknown> = {
   message: () => undefined,
   drained: () => undefined,
   ended: () => undefined,
@@ -43,7 +43,7 @@ const ignoring: RpcStreamHandler<unknown> = {
 
 /** Serves such calls. The peer port opens before the public services exist, so they are attached later. */
 export class BehalfServer {
-  readonly registration: RpcRegistration = serve(carrying, (stream, call) => this.#serve(stream, call));
+  readonly registration: RpcRegistration = serve(onBehalfMethod, (stream, call) => this.#serve(stream, call));
   #services: readonly RpcRegistration[] = [];
 
   attach(services: readonly RpcRegistration[]): void {
@@ -55,7 +55,7 @@ export class BehalfServer {
     const caller = callerFrom(call.metadata.get(callerKey));
     if (service === undefined || caller === undefined) {
       stream.abort(new RpcError('unavailable', 'this node does not serve the call', { isUnprocessed: true }));
-      return ignoring;
+      return noopHandler;
     }
     const { request, response } = service.method;
     const handler = service.handler(encoding(stream, response), withCaller(call, caller));
@@ -63,7 +63,9 @@ export class BehalfServer {
   }
 }
 
-/** With the mechanism, the id and the expiry, so that each node ends the calls of a deleted user and of an expired token. */
+/**
+ * Encodes a caller for a header. It includes the user id and the expiry, so that each node can end calls whose login is no longer valid.
+ */
 function callerText({ principal, host }: Caller): string {
   const { kind, name, mechanism = '', userId = '', formerName = '', expiresAtMs, groups } = principal;
   return new URLSearchParams({
@@ -113,9 +115,9 @@ export interface BehalfParts {
 /** Makes such calls. All callers share a few connections to each node, which must have room for those of replication too. */
 export class CallsOnBehalf {
   readonly #parts: BehalfParts;
-  readonly #own: RpcChannel;
+  readonly #ownChannel: RpcChannel;
   readonly #peers = new Map<string, RpcChannel>();
-  #turn = 0;
+  #channelIndex = 0;
 
   constructor(parts: BehalfParts) {
     this.#parts = parts;
@@ -123,38 +125,40 @@ export class CallsOnBehalf {
     const address = { host: 'node', port: 1, messageBytesMax: grpcMessageBytesMax };
     const unlimited = { streamsPerConnectionMax: Infinity, connectionsMax: 1, healthAndReflection: false };
     void memory.listen({ ...address, ...unlimited }, [parts.server.registration]);
-    this.#own = memory.channel(address);
+    this.#ownChannel = memory.channel(address);
   }
 
-  /** A call goes to the node that its metadata names, else to this one. The address of a channel matters only for an examination. */
+  /** Opens a call to the node whose id is in the metadata, or else to this one. Only `examineNode` is routed by its address. */
   open(head: CallHead, handler: RpcStreamHandler<Uint8Array>): RpcStream<Uint8Array> {
     const { caller, address, path, deadlineMs } = head;
     const metadata = new Map([...head.metadata, [methodKey, path], [callerKey, callerText(caller)]]);
-    const node = this.#to(path === diagnosisService.examineNode.path ? this.#idAt(address) : metadata.get(nodeIdKey));
-    return node.open(carrying, handler, { metadata, ...(deadlineMs === undefined ? {} : { deadlineMs }) });
+    const node = this.#channelTo(
+      path === diagnosisService.examineNode.path ? this.#nodeIdAt(address) : metadata.get(nodeIdKey),
+    );
+    return node.open(onBehalfMethod, handler, { metadata, ...(deadlineMs === undefined ? {} : { deadlineMs }) });
   }
 
   close(): void {
-    for (const channel of [this.#own, ...this.#peers.values()]) channel.close();
+    for (const channel of [this.#ownChannel, ...this.#peers.values()]) channel.close();
   }
 
-  /** An examination names no node, because it finds out who responds at an address. */
-  #idAt({ host, port }: CallHead['address']): string | undefined {
+  /** The id of the broker at this address. `examineNode` carries no node id, because its purpose is to find out who responds there. */
+  #nodeIdAt({ host, port }: CallHead['address']): string | undefined {
     const brokers = [...this.#parts.metadata.image().brokers];
-    const isThere = (endpoint: CallHead['address']): boolean => endpoint.host === host && endpoint.port === port;
-    return brokers.find(([, { endpoints }]) => endpoints.some(isThere))?.[0].toString();
+    const matchesAddress = (endpoint: CallHead['address']): boolean => endpoint.host === host && endpoint.port === port;
+    return brokers.find(([, { endpoints }]) => endpoints.some(matchesAddress))?.[0].toString();
   }
 
-  /** This node refuses a call for one that is not registered. */
-  #to(id: string | undefined): RpcChannel {
+  /** The channel to a node. An unregistered id gets this node's own channel, and this node then refuses the call. */
+  #channelTo(id: string | undefined): RpcChannel {
     const { platform, nodeId, metadata } = this.#parts;
     const broker =
       id === undefined || id === String(nodeId) ? undefined : metadata.image().brokers.get(Number(id) as BrokerId);
     const endpoint = broker?.endpoints.find(({ name }) => name === 'peer');
-    if (endpoint === undefined) return this.#own;
+    if (endpoint === undefined) return this.#ownChannel;
     const { host, port } = endpoint;
-    this.#turn = (this.#turn + 1) % behalfChannelsPerNode;
-    const key = `${host}:${port}/${this.#turn}`;
+    this.#channelIndex = (this.#channelIndex + 1) % behalfChannelsPerNode;
+    const key = `${host}:${port}/${this.#channelIndex}`;
     const channel = this.#peers.get(key) ?? platform.rpc.channel({ host, port, messageBytesMax: grpcMessageBytesMax });
     this.#peers.set(key, channel);
     return channel;

@@ -9,15 +9,15 @@ import type { BodyPart, RequestClient, ResponseFunctions } from './link-function
 import { LiveResponse } from './live-connections.ts';
 
 /** The open exchanges of each connection. A response that waits behind another one gets no event when its connection ends. */
-const ofSocket = new WeakMap<Socket, Set<Exchange>>();
+const exchangesBySocket = new WeakMap<Socket, Set<Exchange>>();
 
 export class Exchange {
   readonly request: IncomingMessage;
   readonly security: ConnectionSecurity;
   readonly #response: ServerResponse;
-  #parts: AsyncIterator<Buffer> | undefined;
+  #bodyChunks: AsyncIterator<Buffer> | undefined;
   /** Ends the present wait of `relay`. */
-  #giveUp = (): void => undefined;
+  #cancelWait = (): void => undefined;
 
   constructor(request: IncomingMessage, response: ServerResponse, security: ConnectionSecurity) {
     this.request = request;
@@ -76,50 +76,50 @@ export class Exchange {
     }
   }
 
-  /** Rejects if the connection ends within the body. */
+  /** Reads the next part of the request's body. Rejects if the connection ends within the body. */
   async read(): Promise<BodyPart> {
     const { request } = this;
-    this.#parts ??= request.iterator({ destroyOnReturn: false }) as AsyncIterator<Buffer>;
-    const next = await this.#parts.next();
+    this.#bodyChunks ??= request.iterator({ destroyOnReturn: false }) as AsyncIterator<Buffer>;
+    const next = await this.#bodyChunks.next();
     if (next.done === true) return { bytes: new Uint8Array(0), isLast: true };
     return { bytes: next.value, isLast: request.complete && request.readableLength === 0 };
   }
 
-  /** The connection can carry the next request only behind this body. The time limit closes one whose body never ends. */
+  /** Discards the unread body, so that the connection can carry the next request. The request timeout handles an endless body. */
   async #dropBody(): Promise<void> {
-    await this.#parts?.return?.().catch(() => undefined);
+    await this.#bodyChunks?.return?.().catch(() => undefined);
     this.request.resume();
   }
 
-  /** Undefined if the connection ends first. */
+  /** Waits for `result`. Resolves with undefined if the connection ends first. */
   #whileConnected<Result>(result: Promise<Result>): Promise<Result | undefined> {
     return new Promise((resolve, reject) => {
-      this.#giveUp = () => resolve(undefined);
+      this.#cancelWait = () => resolve(undefined);
       result.then(resolve, reject);
       if (this.request.socket.destroyed) resolve(undefined);
     });
   }
 
   #watch(socket: Socket): void {
-    const open = ofSocket.get(socket) ?? new Set();
+    const open = exchangesBySocket.get(socket) ?? new Set();
     if (open.size === 0) socket.on('close', socketClosed);
-    ofSocket.set(socket, open.add(this));
+    exchangesBySocket.set(socket, open.add(this));
   }
 
-  /** Leaves nothing on the socket, because those of live readers outlive their exchanges by the thousand. */
+  /** Removes the socket's listener with its last exchange. Thousands of sockets of live readers stay open after their exchanges. */
   #unwatch(socket: Socket): void {
-    const open = ofSocket.get(socket);
+    const open = exchangesBySocket.get(socket);
     open?.delete(this);
     if (open?.size !== 0) return;
-    ofSocket.delete(socket);
+    exchangesBySocket.delete(socket);
     socket.off('close', socketClosed);
   }
 
   connectionEnded(): void {
-    this.#giveUp();
+    this.#cancelWait();
   }
 }
 
 function socketClosed(this: Socket): void {
-  for (const exchange of ofSocket.get(this) ?? []) exchange.connectionEnded();
+  for (const exchange of exchangesBySocket.get(this) ?? []) exchange.connectionEnded();
 }

@@ -52,13 +52,13 @@ function routesOf(source: HttpListenerSource): Routes {
     ['/livez', () => json(200, { status: 'live' })],
     ['/readyz', () => readiness(source.notReadyBecause())],
     ['/readyz/clients', () => readiness(source.notServingBecause())],
-    ['/readyz/replicas', shared(() => readiness(source.notInSyncBecause()))],
-    ['/metrics', shared(async () => ({ status: 200, type, body: Buffer.from(await source.scrape()) }))],
+    ['/readyz/replicas', coalesced(() => readiness(source.notInSyncBecause()))],
+    ['/metrics', coalesced(async () => ({ status: 200, type, body: Buffer.from(await source.scrape()) }))],
   ]);
 }
 
 /** For a route whose work grows with the partitions. It runs once at a time, and the requests that have arrived meanwhile share the next run. */
-function shared(route: Route): Route {
+function coalesced(route: Route): Route {
   let running: Promise<unknown> = Promise.resolve();
   let next: Promise<PlainResponse> | undefined;
   const run = async (): Promise<PlainResponse> => {
@@ -137,7 +137,7 @@ function send(request: IncomingMessage, response: ServerResponse, { status, type
   response.end(request.method === 'HEAD' ? undefined : body);
 }
 
-/** Undefined if the API has responded. */
+/** Checks and routes a request. Returns the response to send; undefined if the API has sent it already. */
 async function dispatch(
   source: HttpListenerSource,
   routes: Routes,
@@ -152,15 +152,15 @@ async function dispatch(
   if (route === undefined) {
     const api = source.api();
     if ('handle' in api) return api.handle(request, response, security).then(() => undefined, unavailable);
-    const known = [...routes.keys()].join(', ');
-    const error = `there is no such path; the paths are ${known}; the web console, the Schema Registry and the REST API are not served, because ${api.reason}`;
+    const knownPaths = [...routes.keys()].join(', ');
+    const error = `there is no such path; the paths are ${knownPaths}; the web console, the Schema Registry and the REST API are not served, because ${api.reason}`;
     return json(api.status, { error, error_code: api.status, message: error });
   }
   if (request.method !== 'GET' && request.method !== 'HEAD') return json(405, { error: 'this path supports only GET' });
   return route();
 }
 
-/** A client whose base URL ends with a slash sends two. All checks and routes see only the result. */
+/** Collapses repeated slashes in the path, which a client sends if its base URL ends with one. All checks see only the result. */
 function withSingleSlashes(target: string): string {
   return target.replace(
     /^(https?:\/\/)?([^?]*)/,
@@ -168,14 +168,14 @@ function withSingleSlashes(target: string): string {
   );
 }
 
-/** With the members of the REST API and those of the Schema Registry. */
+/** A 503 response whose body has the error fields of both the REST API and the Schema Registry. */
 function unavailable(reason: unknown): PlainResponse {
   const error = messageOf(reason);
   return json(503, { error, code: 'UNAVAILABLE', error_code: 503, message: error });
 }
 
-async function readiness(asked: Reason): Promise<PlainResponse> {
-  const reason = await asked;
+async function readiness(pendingReason: Reason): Promise<PlainResponse> {
+  const reason = await pendingReason;
   return reason === undefined ? json(200, { status: 'ready' }) : json(503, { status: 'not ready', reason });
 }
 

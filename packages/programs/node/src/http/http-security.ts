@@ -22,12 +22,13 @@ export class HttpSecurity {
     this.#log = new ThrottledLog(logger, clock);
   }
 
-  /** Call the result when the server closes. */
+  /** Sets up TLS on the server, or warnings about TLS clients on a plain port. Call the returned function when the server closes. */
   guard(server: Server): () => void {
     if (this.#tls !== undefined) return this.#tls.guard(server);
     const warn = this.#warn.bind(this);
     // One function for all connections, because live readers keep thousands open.
     function warnOfTls(this: IncomingMessage['socket'], error: Error & { rawPacket?: Uint8Array }): void {
+      // 0x16 is the first byte of a TLS handshake.
       if (error.rawPacket?.[0] === 0x16) warn(this, 'the client began a TLS handshake, and this port has no TLS');
     }
     server.on('connection', (socket) => socket.on('error', warnOfTls));

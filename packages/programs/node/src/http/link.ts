@@ -7,7 +7,7 @@ import { messageOf } from '@ottla/base';
 import { RegistryError } from '@ottla/registry';
 import { linkBatchesAheadMax, linkBatchWeightMax, linkCallWeight, linkHeavyCallsPerTurnMax } from './limits.ts';
 
-/** A call with the id 0 gets no reply. */
+/** A call, or its result or error. A call with the id 0 gets no reply. */
 type Frame =
   | { readonly kind: 'call'; readonly id: number; readonly name: string; readonly value: readonly unknown[] }
   | { readonly kind: 'result'; readonly id: number; readonly value: unknown }
@@ -37,15 +37,15 @@ interface Pending {
 /** `Other` has the functions of the other side. Their parameters and results must not be changed after they were passed. */
 export class Link<Other extends Functions<Other>> {
   readonly #send: Send;
-  readonly #heavy: ReadonlySet<string>;
+  readonly #heavyFunctions: ReadonlySet<string>;
   readonly #pending = new Map<number, Pending>();
   readonly #outbox: Frame[] = [];
   readonly #inbox: Batch['frames'][] = [];
-  #own: Readonly<Record<string, (...parameters: readonly unknown[]) => unknown>> = {};
+  #servedFunctions: Readonly<Record<string, (...parameters: readonly unknown[]) => unknown>> = {};
   #lastId = 0;
   /** Batches that the other side has not reported as handled. */
-  #ahead = 0;
-  #handled = 0;
+  #batchesInFlight = 0;
+  #unreportedBatches = 0;
   #isSending = false;
   #isHandling = false;
   #closedBy: Error | undefined;
@@ -53,15 +53,15 @@ export class Link<Other extends Functions<Other>> {
   /** `heavy` names the functions that may start some milliseconds of work, whatever the size of their parameters. */
   constructor(send: Send, heavy: readonly (keyof Other & string)[] = []) {
     this.#send = send;
-    this.#heavy = new Set(heavy);
+    this.#heavyFunctions = new Set(heavy);
   }
 
   /** Adds functions that the other side may call. */
   serve<Own extends Functions<Own>>(own: Own): void {
-    this.#own = { ...this.#own, ...(own as object) };
+    this.#servedFunctions = { ...this.#servedFunctions, ...(own as object) };
   }
 
-  /** Of the errors that the function throws, a `RegistryError` keeps its class. */
+  /** Calls a function of the other side. A `RegistryError` that it throws keeps its class; other errors keep only their message. */
   ask<Name extends keyof Other & string>(
     name: Name,
     ...value: Parameters<Other[Name]>
@@ -81,7 +81,7 @@ export class Link<Other extends Functions<Other>> {
 
   receive({ frames, handled }: Batch): void {
     if (this.#closedBy !== undefined) return;
-    this.#ahead -= handled;
+    this.#batchesInFlight -= handled;
     if (this.#outbox.length > 0) this.#sendSoon();
     if (frames.length > 0) this.#inbox.push(frames);
     if (!this.#isHandling) this.#handleNext();
@@ -111,21 +111,21 @@ export class Link<Other extends Functions<Other>> {
   #sendNext(): void {
     let [count, weight] = [0, 0];
     for (const frame of this.#outbox) {
-      if (weight >= linkBatchWeightMax || this.#ahead >= linkBatchesAheadMax) break;
-      const isHeavy = frame.kind === 'call' && this.#heavy.has(frame.name);
+      if (weight >= linkBatchWeightMax || this.#batchesInFlight >= linkBatchesAheadMax) break;
+      const isHeavy = frame.kind === 'call' && this.#heavyFunctions.has(frame.name);
       weight += weightOf(frame.value) + (isHeavy ? linkBatchWeightMax / linkHeavyCallsPerTurnMax : linkCallWeight);
       count += 1;
     }
     this.#isSending = this.#closedBy === undefined && (count > 0 || this.#mustReport);
     if (!this.#isSending) return;
-    const batch = { frames: this.#outbox.splice(0, count), handled: this.#handled };
-    this.#handled = 0;
-    this.#ahead += Math.min(count, 1);
+    const batch = { frames: this.#outbox.splice(0, count), handled: this.#unreportedBatches };
+    this.#unreportedBatches = 0;
+    this.#batchesInFlight += Math.min(count, 1);
     this.#send(batch, () => setImmediate(() => this.#sendNext()));
   }
 
   get #mustReport(): boolean {
-    return this.#handled >= linkBatchesAheadMax / 2;
+    return this.#unreportedBatches >= linkBatchesAheadMax / 2;
   }
 
   #handleNext(): void {
@@ -133,7 +133,7 @@ export class Link<Other extends Functions<Other>> {
     this.#isHandling = batch !== undefined;
     if (batch === undefined) return;
     setImmediate(() => this.#handleNext());
-    this.#handled += 1;
+    this.#unreportedBatches += 1;
     if (this.#mustReport) this.#sendSoon();
     for (const frame of batch) {
       if (frame.kind === 'call') void this.#run(frame.id, frame.name, frame.value);
@@ -143,7 +143,7 @@ export class Link<Other extends Functions<Other>> {
 
   async #run(id: number, name: string, parameters: readonly unknown[]): Promise<void> {
     try {
-      const value = await this.#own[name]?.(...parameters);
+      const value = await this.#servedFunctions[name]?.(...parameters);
       if (id !== 0) this.#queue({ kind: 'result', id, value });
     } catch (error) {
       const code = error instanceof RegistryError ? error.code : undefined;
@@ -160,7 +160,7 @@ export class Link<Other extends Functions<Other>> {
   }
 }
 
-/** About the bytes of a value. */
+/** Estimates the size of a value in bytes. */
 export function weightOf(value: unknown): number {
   if (typeof value === 'string') return 16 + value.length;
   if (ArrayBuffer.isView(value)) return value.byteLength;

@@ -10,26 +10,26 @@ import type { CallHead, NodeFunctions, RoutesFunctions } from './link-functions.
 interface ClientCall {
   readonly channel: RpcChannel;
   readonly handler: RpcStreamHandler<Uint8Array>;
-  /** What has arrived, and waits because the stream is paused. Each entry checks that the call is open. */
+  /** The events that wait because the stream is paused. Each one checks that the call is still open. */
   readonly arrived: (() => void)[];
   isPaused: boolean;
 }
 
 export class LinkedNetwork {
-  readonly #open = new Map<number, ClientCall>();
+  readonly #openCalls = new Map<number, ClientCall>();
   readonly #link: Link<NodeFunctions>;
   #lastId = 0;
 
   readonly functions: Pick<RoutesFunctions, 'callMessage' | 'callEnded'> = {
     callMessage: (id, bytes) =>
       new Promise((resolve) => {
-        this.#arrive(id, () => {
+        this.#enqueueEvent(id, () => {
           resolve();
-          this.#open.get(id)?.handler.message(new Uint8Array(bytes));
+          this.#openCalls.get(id)?.handler.message(new Uint8Array(bytes));
         });
       }),
     callEnded: (id, failure) =>
-      this.#arrive(id, () => {
+      this.#enqueueEvent(id, () => {
         const handler = this.#forget(id)?.handler;
         if (failure === undefined) handler?.ended();
         else handler?.failed(new RpcError(failure.code, failure.message, failure));
@@ -55,12 +55,12 @@ export class LinkedNetwork {
         const id = ++this.#lastId;
         const ofBytes = decoding(handler, method.response, () => this.#abort(id));
         const call: ClientCall = { channel, handler: ofBytes, arrived: [], isPaused: false };
-        this.#open.set(id, call);
+        this.#openCalls.set(id, call);
         this.#link.tell('openCall', id, { caller, address, path: method.path, metadata: [...metadata], deadlineMs });
         return encoding(this.#streamOf(id, call), method.request);
       },
       close: () => {
-        for (const [id, call] of this.#open) {
+        for (const [id, call] of this.#openCalls) {
           if (call.channel !== channel) continue;
           setImmediate(() => this.#abort(id)?.handler.failed(new RpcError('unavailable', 'The channel was closed.')));
         }
@@ -70,18 +70,18 @@ export class LinkedNetwork {
   }
 
   #streamOf(id: number, call: ClientCall): RpcStream<Uint8Array> {
-    let untakenBytes = 0;
+    let unacknowledgedBytes = 0;
     return {
       write: (bytes) => {
         const { length } = bytes;
-        const taken = (): void => {
-          const wasFull = untakenBytes >= linkCallWindowBytes;
-          untakenBytes -= length;
-          if (wasFull && untakenBytes < linkCallWindowBytes) this.#open.get(id)?.handler.drained();
+        const onAcknowledged = (): void => {
+          const wasFull = unacknowledgedBytes >= linkCallWindowBytes;
+          unacknowledgedBytes -= length;
+          if (wasFull && unacknowledgedBytes < linkCallWindowBytes) this.#openCalls.get(id)?.handler.drained();
         };
-        untakenBytes += length;
-        this.#link.ask('writeCall', id, bytes).then(taken, taken);
-        return untakenBytes < linkCallWindowBytes;
+        unacknowledgedBytes += length;
+        this.#link.ask('writeCall', id, bytes).then(onAcknowledged, onAcknowledged);
+        return unacknowledgedBytes < linkCallWindowBytes;
       },
       pause: () => {
         call.isPaused = true;
@@ -95,8 +95,8 @@ export class LinkedNetwork {
     };
   }
 
-  #arrive(id: number, event: () => void): void {
-    const call = this.#open.get(id);
+  #enqueueEvent(id: number, event: () => void): void {
+    const call = this.#openCalls.get(id);
     if (call === undefined) event();
     else {
       call.arrived.push(event);
@@ -105,13 +105,13 @@ export class LinkedNetwork {
   }
 
   #abort(id: number): ClientCall | undefined {
-    if (this.#open.has(id)) this.#link.tell('abortCall', id);
+    if (this.#openCalls.has(id)) this.#link.tell('abortCall', id);
     return this.#forget(id);
   }
 
   #forget(id: number): ClientCall | undefined {
-    const call = this.#open.get(id);
-    this.#open.delete(id);
+    const call = this.#openCalls.get(id);
+    this.#openCalls.delete(id);
     for (const event of call?.arrived.splice(0) ?? []) event();
     return call;
   }

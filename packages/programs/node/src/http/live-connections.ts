@@ -13,8 +13,8 @@ import { liveReadersMax, liveSilenceMsMax, liveStartMsMax, liveStartsAtOnceMax }
 import type { Link } from './link.ts';
 import type { BodyPart, ResponseFunctions } from './link-functions.ts';
 
-/** The command adapts the heap of its process to the number of connections. An embedded node does not change its host. */
-const counts = channel('ottla.live.connections');
+/** Publishes the number of connections, so that the `ottla` command can adapt its heap. An embedded node leaves the heap alone. */
+const connectionCountChannel = channel('ottla.live.connections');
 
 const livePath = /^\/+api\/v1\/topics\/[^/?]+\/key\/events\/?\?/;
 
@@ -55,7 +55,7 @@ interface Responder {
   refuse(request: IncomingMessage, response: ServerResponse, reason: string): void;
 }
 
-/** Thousands wait after the loss of a node, and the heap keeps the size that they give it. So they have neither a request nor a promise. */
+/** A connection that waits for its start. It has no request object, because thousands reconnect at once and the heap would stay large. */
 interface Waiting {
   readonly socket: Socket;
   /** The JSON of `url` and `headers`. */
@@ -66,12 +66,12 @@ export class LiveConnections {
   readonly #server: Server;
   readonly #responder: Responder;
   readonly #socketsMax = connectionsAllowed(liveReadersMax, createNodeFileSystem().handlesMax);
-  /** Each with its written bytes at the last check; -1 before the first one. */
+  /** The open sockets, each with its `bytesWritten` at the last check; -1 before the first check. */
   readonly #sockets = new Map<Socket, number>();
   readonly #checks = setInterval(() => this.#closeSilent(), liveSilenceMsMax).unref();
-  /** Also those whose client has gone. Empty while fewer than `liveStartsAtOnceMax` start. */
+  /** The connections that wait for their start, including closed ones. Empty while fewer than `liveStartsAtOnceMax` are starting. */
   readonly #waiting: Waiting[] = [];
-  #starting = 0;
+  #startsInProgress = 0;
 
   /** The server must use `PortRequest`. */
   constructor(server: Server, responder: Responder) {
@@ -95,23 +95,23 @@ export class LiveConnections {
   #admit(request: IncomingMessage): void {
     const { socket, url, headers } = request;
     const isFull = Math.max(this.#sockets.size, this.#waiting.length) >= this.#socketsMax;
-    this.#keep(socket);
+    this.#track(socket);
     if (isFull) {
       const reason = `${this.#socketsMax} readers follow keys on this node; use another node`;
       this.#responder.refuse(request, responseTo(request), reason);
       return;
     }
     this.#waiting.push({ socket, head: JSON.stringify({ url, headers }) });
-    if (this.#starting < liveStartsAtOnceMax) void this.#startWaiting();
+    if (this.#startsInProgress < liveStartsAtOnceMax) void this.#startWaiting();
   }
 
   async #startWaiting(): Promise<void> {
-    this.#starting += 1;
+    this.#startsInProgress += 1;
     for (let next = this.#waiting.shift(); next !== undefined; next = this.#waiting.shift()) {
       const { socket } = next;
       if (!socket.destroyed) await this.#start(next).catch(() => socket.destroy());
     }
-    this.#starting -= 1;
+    this.#startsInProgress -= 1;
   }
 
   async #start({ socket, head }: Waiting): Promise<void> {
@@ -122,14 +122,14 @@ export class LiveConnections {
     request.push(null);
     let timer: NodeJS.Timeout | undefined;
     try {
-      const late = new Promise((resolve) => (timer = setTimeout(resolve, liveStartMsMax)));
-      await Promise.race([this.#responder.handle(request, responseTo(request)), late]);
+      const timeout = new Promise((resolve) => (timer = setTimeout(resolve, liveStartMsMax)));
+      await Promise.race([this.#responder.handle(request, responseTo(request)), timeout]);
     } finally {
       clearTimeout(timer);
     }
   }
 
-  #keep(socket: Socket): void {
+  #track(socket: Socket): void {
     this.#sockets.set(socket, -1);
     this.#countChanged();
     socket.on('error', destroy).on('end', destroy).resume();
@@ -139,7 +139,7 @@ export class LiveConnections {
     });
   }
 
-  /** The timeout of a socket would need a timer for each, and a client that reads nothing could postpone it by sending. */
+  /** Closes the sockets without a write since the last check. A socket timeout would cost a timer each, and incoming bytes reset it. */
   #closeSilent(): void {
     for (const [socket, before] of this.#sockets) {
       const { bytesWritten } = socket;
@@ -149,7 +149,7 @@ export class LiveConnections {
   }
 
   #countChanged(): void {
-    counts.publish(this.#sockets.size);
+    connectionCountChannel.publish(this.#sockets.size);
     this.#server.maxConnections = httpConnectionsMax + Math.min(this.#sockets.size, this.#socketsMax);
   }
 }

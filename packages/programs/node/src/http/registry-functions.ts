@@ -28,31 +28,31 @@ export function registryFunctions(schemas: SchemasService): RegistryFunctions {
 /** A listing of one state of the registry. */
 export class OpenListing {
   readonly #entries: Iterator<unknown>;
-  #skipped: number;
-  #wanted: number;
+  #itemsToSkip: number;
+  #itemsLeft: number;
 
   constructor(view: RegistryView, listing: Listing, { offset, count }: Page) {
     this.#entries = entriesOf(view, listing);
-    this.#skipped = offset;
-    this.#wanted = count;
+    this.#itemsToSkip = offset;
+    this.#itemsLeft = count;
   }
 
   /** The next items; there may be none before the last step. Throws a `RegistryError`. */
   step(): ReturnType<NodeFunctions['readListing']> {
     const items: unknown[] = [];
     for (let entries = 0, bytes = 0; entries < listingStepEntriesMax && bytes < listingStepBytesMax; entries += 1) {
-      const next = this.#wanted === 0 ? undefined : this.#entries.next();
+      const next = this.#itemsLeft === 0 ? undefined : this.#entries.next();
       if (next === undefined || next.done === true) return { items, isLast: true };
-      if (next.value === undefined || this.#skipped-- > 0) continue;
+      if (next.value === undefined || this.#itemsToSkip-- > 0) continue;
       items.push(next.value);
-      this.#wanted -= 1;
+      this.#itemsLeft -= 1;
       bytes += weightOf(next.value);
     }
     return { items, isLast: false };
   }
 }
 
-/** Undefined stands for an entry that is left out. */
+/** The entries of a listing. It yields undefined for one that is left out, so that `step` can count it as work. */
 function* entriesOf(view: RegistryView, listing: Listing): Generator {
   const { filter } = listing;
   if (listing.kind === 'subjects') yield* view.subjects(listing.prefix, filter);

@@ -52,13 +52,13 @@ export async function startRoutes(
   const memory = routesMemory(heapBytesMax);
   let child: ChildProcess | undefined;
   try {
-    child = await spawned(memory);
-    const routes = linked(child, timers);
-    await loaded(child, routes, stopping);
+    child = await spawnChild(memory);
+    const routes = linkToChild(child, timers);
+    await waitUntilLoaded(child, routes, stopping);
     logger.info('http.process.started', { processId: child.pid });
     return routes;
   } catch (error) {
-    // The next request may have more luck: the system had no room for a process, or somebody has ended it.
+    // Do not fall back after a temporary failure (no resources, or a signal). The next request starts the process again.
     const code = (error as NodeJS.ErrnoException).code ?? '';
     if (['EAGAIN', 'ENOMEM', 'EMFILE', 'ENFILE'].includes(code) || typeof child?.signalCode === 'string') throw error;
     logger.warn('http.process.unavailable', {
@@ -69,7 +69,7 @@ export async function startRoutes(
   }
 }
 
-function spawned({ heapBytes, unsentBytes }: RoutesMemory): Promise<ChildProcess> {
+function spawnChild({ heapBytes, unsentBytes }: RoutesMemory): Promise<ChildProcess> {
   const program = fileURLToPath(httpEntry);
   if (!existsSync(program)) throw new Error(`${program} does not exist; leave the package ottla out of the bundle`);
   const isSource = program.endsWith('.ts');
@@ -85,8 +85,8 @@ function spawned({ heapBytes, unsentBytes }: RoutesMemory): Promise<ChildProcess
   return new Promise((resolve, reject) => child.once('spawn', () => resolve(child)).on('error', reject));
 }
 
-/** The program sends an empty batch when it is ready. */
-function loaded(child: ChildProcess, routes: RoutesProcess, stopping: AbortSignal): Promise<void> {
+/** Waits for the empty batch that the program sends when it is ready. */
+function waitUntilLoaded(child: ChildProcess, routes: RoutesProcess, stopping: AbortSignal): Promise<void> {
   const kill = (): void => routes.kill();
   stopping.addEventListener('abort', kill);
   if (stopping.aborted) kill();
@@ -102,7 +102,7 @@ function loaded(child: ChildProcess, routes: RoutesProcess, stopping: AbortSigna
   }).finally(() => stopping.removeEventListener('abort', kill));
 }
 
-function linked(child: ChildProcess, timers: Timers): RoutesProcess {
+function linkToChild(child: ChildProcess, timers: Timers): RoutesProcess {
   const link = new Link<RoutesFunctions>((batch, sent) => void child.send(batch, sent));
   const kill = (): void => void child.kill('SIGKILL');
   let isReady = false;

@@ -22,7 +22,7 @@ import type { RoutesHeap } from './routes-heap.ts';
 import { ServedRequests } from './served-requests.ts';
 import { valueConversions } from './value-conversions.ts';
 
-/** Without `heap` if the process is the node's own. */
+/** Serves the routes over a link. `heap` is undefined if they run in the node's own process. */
 export function serveRoutes(send: Send, unsentBytesMax: number, heap?: RoutesHeap): Link<NodeFunctions> {
   const link = new Link<NodeFunctions>(send, ['openCall', 'readListing', 'sourcesOf']);
   const network = new LinkedNetwork(link);
@@ -98,7 +98,7 @@ function accessOf(
   };
 }
 
-/** The node continues all calls that wait for the metadata leader in one turn, and holds their schemas. So they wait here instead. */
+/** Limits concurrent registry calls. The node would hold the schemas of all that wait for the metadata leader, and resume them at once. */
 function registryOf(link: Link<NodeFunctions>, threads: SchemaThreads): RegistryAccess {
   const [reads, checks] = [
     new RequestBudget(registryReadsAtOnceMax, nodeTimers),

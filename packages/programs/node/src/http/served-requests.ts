@@ -21,10 +21,10 @@ const noBytes = new Uint8Array(0);
 
 export class ServedRequests {
   readonly #link: Link<NodeFunctions>;
-  /** The one whose client has read least recently is the first. */
-  readonly #open = new Map<number, Served>();
-  /** These responses bound their own memory. A request is in only one of the two maps. */
-  readonly #pulled = new Map<number, PulledBody>();
+  /** The requests with an ordinary response, least recently read first. They are ended in this order when memory runs short. */
+  readonly #openRequests = new Map<number, Served>();
+  /** The responses of live readers, which bound their own memory. A request is in only one of the two maps. */
+  readonly #liveBodies = new Map<number, PulledBody>();
   readonly #unsentBytesMax: number;
   #heldBytes = 0;
 
@@ -34,7 +34,7 @@ export class ServedRequests {
   }
 
   get liveReaders(): number {
-    return this.#pulled.size;
+    return this.#liveBodies.size;
   }
 
   async respond(head: RequestHead, routes: HttpRoutes): Promise<ResponseHead> {
@@ -48,9 +48,9 @@ export class ServedRequests {
       heldBytes: 0,
       isComplete: false,
     };
-    this.#open.set(id, served);
+    this.#openRequests.set(id, served);
     const respondWith = (body: PulledBody): void => {
-      if (this.#open.delete(id)) this.#pulled.set(id, body);
+      if (this.#openRequests.delete(id)) this.#liveBodies.set(id, body);
       else body.end();
     };
     const incoming: Incoming = { ended: ending.signal, iterator: () => this.#bodyOf(id), respondWith, ...head };
@@ -66,29 +66,29 @@ export class ServedRequests {
   }
 
   read(id: number): Promise<BodyPart> {
-    return this.#pulled.get(id)?.read() ?? this.#readStream(id);
+    return this.#liveBodies.get(id)?.read() ?? this.#readStream(id);
   }
 
   async #readStream(id: number): Promise<BodyPart> {
-    const served = this.#open.get(id);
+    const served = this.#openRequests.get(id);
     if (served === undefined) throw new Error('the request has ended');
-    this.#open.delete(id);
-    this.#open.set(id, served);
+    this.#openRequests.delete(id);
+    this.#openRequests.set(id, served);
     if (served.unsent.length === 0 && served.reader !== undefined) await this.#refill(served, served.reader);
     if (served.ending.signal.aborted) throw new Error('the request has ended');
     const bytes = served.unsent.subarray(0, httpPartBytesMax);
     served.unsent = served.unsent.subarray(bytes.length);
-    if (served.unsent.length === 0) this.#hold(served, noBytes);
+    if (served.unsent.length === 0) this.#setUnsent(served, noBytes);
     return { bytes, isLast: served.isComplete && served.unsent.length === 0 };
   }
 
   end(id: number): void {
-    this.#pulled.get(id)?.end();
-    this.#pulled.delete(id);
-    const served = this.#open.get(id);
-    this.#open.delete(id);
+    this.#liveBodies.get(id)?.end();
+    this.#liveBodies.delete(id);
+    const served = this.#openRequests.get(id);
+    this.#openRequests.delete(id);
     if (served === undefined) return;
-    this.#hold(served, noBytes);
+    this.#setUnsent(served, noBytes);
     served.ending.abort(null);
     cancel(served);
   }
@@ -97,17 +97,17 @@ export class ServedRequests {
   async #refill(served: Served, reader: Reader): Promise<void> {
     const { value = noBytes, done } = await (served.next ?? reader.read());
     if (served.ending.signal.aborted) return;
-    this.#hold(served, value);
-    for (const [id, { heldBytes }] of this.#open) {
+    this.#setUnsent(served, value);
+    for (const [id, { heldBytes }] of this.#openRequests) {
       if (this.#heldBytes <= Math.max(this.#unsentBytesMax, value.length)) break;
-      if (heldBytes > 0 && this.#open.get(id) !== served) this.end(id);
+      if (heldBytes > 0 && this.#openRequests.get(id) !== served) this.end(id);
     }
     served.next = reader.read();
     const atOnce = new Promise<undefined>((resolve) => void setImmediate(() => resolve(undefined)));
     served.isComplete = done || (await Promise.race([served.next, atOnce]))?.done === true;
   }
 
-  #hold(served: Served, piece: Uint8Array): void {
+  #setUnsent(served: Served, piece: Uint8Array): void {
     this.#heldBytes += piece.length - served.heldBytes;
     served.heldBytes = piece.length;
     served.unsent = piece;

@@ -23,24 +23,27 @@ export function valueConversions(
   };
 }
 
-/** A value that exceeds the limits of the thread must not hide the others. */
+/** Decodes a prefix of the values. If the thread's limits are exceeded, it retries with half, so one large value hides no others. */
 async function decodeFirst(
   threads: SchemaWorkers,
   schemas: ValidateJob['schemas'],
   values: readonly FramedValue[],
 ): Promise<readonly DecodedValue[]> {
-  const known = values.filter(({ id }) => id in schemas);
+  const withSchema = values.filter(({ id }) => id in schemas);
   let decoded: readonly DecodedValue[];
   try {
-    decoded = known.length === 0 ? [] : await threads.run('decode', { schemas, values: known }).catch(asRegistryError);
+    decoded =
+      withSchema.length === 0
+        ? []
+        : await threads.run('decode', { schemas, values: withSchema }).catch(asRegistryError);
   } catch (error) {
     if (!(error instanceof RegistryError) || error.code === RegistryCode.timedOut) throw error;
     if (values.length === 1) return [{ problem: error.message }];
     return decodeFirst(threads, schemas, values.slice(0, values.length >> 1));
   }
-  const left = known[decoded.length];
+  const firstUndecoded = withSchema[decoded.length];
   let next = 0;
-  return (left === undefined ? values : values.slice(0, values.indexOf(left))).map(
+  return (firstUndecoded === undefined ? values : values.slice(0, values.indexOf(firstUndecoded))).map(
     ({ id }) =>
       (id in schemas ? decoded[next++] : undefined) ?? {
         problem: `there is no schema ${id} that you may read`,

@@ -7,7 +7,7 @@ import { type KafkaListener, type OwnSetting, protocolOf } from './kafka-listene
 import { ignore, type Translation, take, writtenName } from './kafka-variables.ts';
 
 /** What a broker or one of the images reads for its listeners. Other names, such as `sasl.username` or `ssl.enabled`, are for clients. */
-const ofBrokers = [
+const brokerSettingPatterns = [
   /^ssl\.(allow|cipher|engine|keymanager|keystore|principal|secure|trustmanager|truststore)\./,
   /^ssl\.(key\.(password|credentials)|protocol|provider)$/,
   /^sasl\.(enabled\.mechanisms$|(kerberos|login|oauthbearer|server)\.)/,
@@ -43,11 +43,11 @@ export function ignoreIdleProtections(
     texts.get('http.security.protocol')?.toUpperCase(),
   ].join();
   if (!/SSL/.test(protocols) && texts.get('security.inter.broker.protocol') !== 'SSL')
-    drop(translation, /^(ssl|tls)\.|^listener\.name\..+\.ssl\./, 'TLS');
+    dropWithWarning(translation, /^(ssl|tls)\.|^listener\.name\..+\.ssl\./, 'TLS');
   else if (!/\bSSL\b/.test(protocols) && texts.get('ssl.client.auth') !== 'none')
-    drop(translation, /^ssl\.client\.auth$/, 'the protocol SSL for clients');
+    dropWithWarning(translation, /^ssl\.client\.auth$/, 'the protocol SSL for clients');
   // The users are created anyway, which prepares a change to logins.
-  if (!/SASL/.test(protocols)) drop(translation, /^sasl\.(?!users$)|^listener\.name\..+\.sasl\./, 'SASL');
+  if (!/SASL/.test(protocols)) dropWithWarning(translation, /^sasl\.(?!users$)|^listener\.name\..+\.sasl\./, 'SASL');
 }
 
 /**
@@ -70,7 +70,7 @@ function isForClients(name: string): boolean {
   if (!/^(ssl|sasl|tls)\./.test(name) || settingNames.has(name)) return false;
   // A user who has misspelled one of these believes that it applies.
   const isMisspelled = nearestName(name, ['ssl.client.auth', 'sasl.enabled.mechanisms']) !== undefined;
-  return !isMisspelled && !ofBrokers.some((pattern) => pattern.test(name));
+  return !isMisspelled && !brokerSettingPatterns.some((pattern) => pattern.test(name));
 }
 
 /** The login of a controller listener counts too: the peer port has its own rule, which stops the start if need be. */
@@ -97,8 +97,8 @@ function isForUnprotectedListener(
   return setting.startsWith('ssl.') ? !usesTls(protocol) : /(^|\.)sasl\./.test(setting) && !usesSasl(protocol);
 }
 
-/** Their author may believe that the node is protected, so they get a sentence of their own. */
-function drop(translation: Translation, names: RegExp, missing: string): void {
+/** Removes the matching variables with a warning of their own, because their author may believe that the node is protected. */
+function dropWithWarning(translation: Translation, names: RegExp, missing: string): void {
   const idle = [...translation.texts.keys()].filter((name) => names.test(name));
   if (idle.length === 0) return;
   for (const name of idle) take(translation, name);

@@ -48,7 +48,7 @@ export function translateListeners(
       advertised.find(({ name }) => name === interBroker?.name)?.host ?? asVoter ?? hostName,
     );
   }
-  // Tests start such containers by the dozen, and each is empty.
+  // A single node does not wait for former peers, because tests start many such containers and each is empty.
   if (!hasPeers) texts.set(nodeSettings.bootstrapWaitMs.name, '0');
   if (voters.length === 0) mustBeAlone(translation, hostName, [...all, ...advertised]);
   if (!hasPeers && own('brokers') === undefined) checkSingleNode(translation, voters[0], controller, own);
@@ -75,7 +75,7 @@ function completeListeners({ texts }: Translation, hostName: string, own: OwnSet
   texts.set('listeners', needsController ? `${derived},CONTROLLER://:9093` : derived);
 }
 
-/** Malformed items are reported when the settings are resolved. */
+/** Parses a list of listeners. It skips malformed items, which are reported when the settings are resolved. */
 function listenersOf(translation: Translation, list: string | undefined): KafkaListener[] {
   return itemsOf(list).flatMap((item) => {
     const [, text, host = '', port] = /^(.+):\/\/\[?(.*?)\]?:(\d+)$/.exec(item) ?? [];
@@ -89,7 +89,7 @@ export function protocolOf({ texts }: Translation, name: string): SecurityProtoc
   return securityProtocolOf(name, itemsOf(texts.get('listener.security.protocol.map'))) ?? 'PLAINTEXT';
 }
 
-/** Three brokers that found each other through another container would otherwise start as three clusters. */
+/** Refuses a list of other nodes, such as `zookeeper.connect`, without voters. Three such brokers would start as three clusters. */
 function mustBeAlone(translation: Translation, hostName: string, listeners: readonly KafkaListener[]): void {
   for (const name of ['zookeeper.connect', 'controller.quorum.bootstrap.servers']) {
     const [address, ...others] = itemsOf(take(translation, name));
@@ -106,7 +106,7 @@ function mustBeAlone(translation: Translation, hostName: string, listeners: read
   }
 }
 
-/** The usual leftovers in a file that was cut down to one node. With them, the node or its clients would wait for others. */
+/** Warns of leftovers in a compose file that was cut down to one node. With them, the node or its clients would wait for others. */
 function checkSingleNode(
   translation: Translation,
   voter: string | undefined,
@@ -126,7 +126,7 @@ function checkSingleNode(
       );
 }
 
-/** Advertised ports count as taken, because the file publishes them. Returns the port of the gRPC API. */
+/** Moves the HTTP, peer and gRPC ports past those that listeners use or advertise. Returns the port of the gRPC API. */
 function movePorts(
   { texts }: Translation,
   listeners: readonly KafkaListener[],
@@ -179,7 +179,7 @@ interface ClientPorts {
   readonly grpcPort: number;
 }
 
-/** The file knows nothing of gRPC and HTTP. They must not be a way around the only listener that it exposes, which has a login. */
+/** Gives gRPC the protocol and address of a Kafka listener, so that it is no way around the login that the compose file sets up. */
 function protectOtherPorts(translation: Translation, ports: ClientPorts, own: OwnSetting): void {
   const { texts } = translation;
   const { clients, interBroker, grpcPort } = ports;
@@ -194,7 +194,7 @@ function protectOtherPorts(translation: Translation, ports: ClientPorts, own: Ow
   texts.set('grpc.listeners', `${model.name}://${hostAndPort(host, grpcPort)}`);
 }
 
-/** Undefined for a wildcard, and for a host name, which stands for the container's address. */
+/** The IP address to which a listener is bound. Undefined for a wildcard, and for a host name, which means the container's address. */
 function fixedAddressOf(listener: KafkaListener | undefined): string | undefined {
   const host = listener?.host === 'localhost' ? '127.0.0.1' : (listener?.host ?? '');
   return /^[\d.]+$|:/.test(host) && !isWildcard(host) ? host : undefined;

@@ -4,7 +4,7 @@ import { itemsOf } from '../settings/kafka-settings.ts';
 import { allSettings } from '../settings/resolve.ts';
 import { ignore, type Translation, take, writtenName } from './kafka-variables.ts';
 
-/** Kafka's range is wider, and the nearest value of ours neither opens the node nor shortens the retention of records. */
+/** Settings whose range is wider in Kafka. Clamping them to ours neither opens the node nor shortens the retention of records. */
 const widerInKafka: ReadonlySet<string> = new Set([
   'socket.request.max.bytes',
   'fetch.max.bytes',
@@ -50,7 +50,7 @@ function translateVoters(translation: Translation): void {
   translation.texts.set(name, voters.join());
 }
 
-/** Kafka's way to switch these limits off. */
+/** Translates the negative values with which Kafka switches two limits off. */
 function translateNoLimit(translation: Translation): void {
   const { texts } = translation;
   const isNegative = (name: string): boolean => /^-\d+$/.test(texts.get(name) ?? '');
@@ -76,7 +76,7 @@ function moveIntoRanges(translation: Translation): void {
   }
 }
 
-/** Java has switched them off too, so old files still list them. */
+/** Removes TLS 1.0 and 1.1 from the list. Old files still have them, because Java silently disables them too. */
 function dropOldTlsVersions(translation: Translation): void {
   const name = 'ssl.enabled.protocols';
   const versions = itemsOf(translation.texts.get(name));

@@ -5,7 +5,7 @@ import { type Container, type Translation, take, writtenName } from './kafka-var
 /** The image's own volume. */
 export const imageDirectory = '/var/lib/ottla';
 
-/** The Dockerfile creates them, so that each user can write to a new volume there. */
+/** The usual data directories of Kafka's images. The Dockerfile creates them, so that any user can write to a new volume there. */
 const usualDirectories = ['/var/lib/kafka/data', '/bitnami/kafka/data', '/tmp/kraft-combined-logs', '/tmp/kafka-logs'];
 
 /** Kafka's images have their data in the container unless the file says otherwise, so their users expect a changed service to start empty. */
@@ -76,7 +76,7 @@ export function translateVolume(translation: Translation, container: Container, 
   return directory;
 }
 
-/** After an edit from one node to three, the first would go on alone. After one from three to one, it would wait for the others. */
+/** Whether the stored cluster was created with other voters than the variables name now, as after an edit from one node to three. */
 function hadOtherVoters({ texts }: Translation, container: Container): boolean {
   const identity = container.read(`${imageDirectory}/node.json`) ?? '';
   const [, ownId] = /"nodeId": (\d+)/.exec(identity) ?? [];
@@ -87,7 +87,7 @@ function hadOtherVoters({ texts }: Translation, container: Container): boolean {
   return others.length === 0 ? voters.length > 1 : others.some(([, id]) => !voters.includes(id));
 }
 
-/** The node itself reports a damaged file. */
+/** The cluster id in a directory's `node.json`; undefined if that is missing or damaged. The node itself reports damage. */
 function storedClusterId(container: Container, directory: string): string | undefined {
   return /"clusterId": "(.*)"/.exec(container.read(`${directory}/node.json`) ?? '')?.[1];
 }

@@ -27,7 +27,7 @@ export function resolveImageSettings(
 ): ImageStart {
   const mounts = (read('/proc/self/mountinfo') ?? '').split('\n').flatMap((line) => line.split(' ')[4] ?? []);
   const plan = planStart({ environment: process.env, hostName: hostname(), mounts, read }, sources);
-  // They may explain a refusal.
+  // Print the warnings first, because they may explain why the settings are refused.
   for (const warning of plan.warnings) warn(warning);
   const settings = resolveNodeSettings(plan.sources, [...sourceProblems, ...plan.problems]);
   for (const warning of addressRemarks(settings)) warn(warning);
@@ -80,7 +80,7 @@ async function adaptToSwarm({ httpPort }: NodeSettings, warn: (sentence: string)
   }
 }
 
-/** A wrong advertised address is the usual fault in a container. */
+/** Tells the user where Kafka clients are sent, because a wrong advertised address is the usual fault in a container. */
 function addressRemarks({ listeners, roles }: NodeSettings): string[] {
   if (!roles.includes('broker')) return [];
   const addresses = listeners.kafka
@@ -96,7 +96,7 @@ function addressRemarks({ listeners, roles }: NodeSettings): string[] {
   ];
 }
 
-/** The node syncs the directory when it writes its identity, so the marker is never lost alone. */
+/** Writes the marker file. The node syncs the directory when it writes its identity, so the marker is never lost alone. */
 function mark(directory: string): void {
   const path = `${directory}/${markerName}`;
   writingTo(directory, () => {
@@ -111,7 +111,7 @@ function mustBeWritable(directory: string): void {
     if (existsSync(path)) writingTo(path, () => accessSync(path, constants.W_OK));
 }
 
-/** The node's own advice, another directory, would lead off the volume. */
+/** Runs `write`, and advises `chown` if it is denied. The node's own advice, to use another directory, would lead off the volume. */
 function writingTo(directory: string, write: () => void): void {
   try {
     write();

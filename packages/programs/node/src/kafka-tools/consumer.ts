@@ -30,13 +30,13 @@ class ConsoleConsumer {
   readonly #member: GroupMember | undefined;
   /** By topic id and partition, so that a topic that was created again is read like a new one. */
   #cursors = new Map<string, Cursor>();
-  #count = 0;
-  /** While records arrive, a broker without any must not make the others wait. */
+  #recordCount = 0;
+  /** Whether the last round had records. If so, fetches do not wait, so that an idle broker does not hold up the others. */
   #hadRecords = false;
-  /** The positions are then ahead of what a reader has got, and must not be committed. */
+  /** Nobody reads the output any more. The positions are then ahead of what was printed, and must not be committed. */
   #isOutputClosed = false;
-  /** The last passing failure, which is reported once. */
-  #trouble: string | undefined;
+  /** The last transient failure, so that it is reported only once. */
+  #lastWarning: string | undefined;
 
   constructor(call: ToolCall, options: ConsumerOptions) {
     this.#call = call;
@@ -51,11 +51,11 @@ class ConsoleConsumer {
     const stop = this.#call.streams.stopSignal();
     let lastRecordMs = performance.now();
     try {
-      while (this.#count < messagesMax && !stop.aborted && !this.#isOutputClosed) {
-        const countBefore = this.#count;
-        await this.#tolerating(() => this.#readOnce());
-        await this.#tolerating(() => this.#commit());
-        this.#hadRecords = this.#count > countBefore;
+      while (this.#recordCount < messagesMax && !stop.aborted && !this.#isOutputClosed) {
+        const countBefore = this.#recordCount;
+        await this.#ignoringTransientErrors(() => this.#readOnce());
+        await this.#ignoringTransientErrors(() => this.#commit());
+        this.#hadRecords = this.#recordCount > countBefore;
         if (this.#hadRecords) lastRecordMs = performance.now();
         else if (performance.now() - lastRecordMs > idleMsMax) {
           // Kafka's tool ends with 0 too, and scripts use the flag to read a topic to its end.
@@ -66,7 +66,7 @@ class ConsoleConsumer {
       await retrying(() => this.#commit(), kafkaToolRequestMs);
     } finally {
       await this.#member?.leave().catch((error: unknown) => warn(`The group was not left: ${messageOf(error)}`));
-      warn(`Processed a total of ${this.#count} messages`);
+      warn(`Processed a total of ${this.#recordCount} messages`);
     }
   }
 
@@ -81,7 +81,7 @@ class ConsoleConsumer {
       return this.#reader.fetch(leader, led, this.#hadRecords ? 0 : kafkaToolRetryMs);
     });
     await Promise.allSettled(fetches);
-    for (const fetch of fetches) await this.#tolerating(async () => this.#print(await fetch));
+    for (const fetch of fetches) await this.#ignoringTransientErrors(async () => this.#print(await fetch));
   }
 
   /** Returns the names of the subscribed topics. */
@@ -107,14 +107,14 @@ class ConsoleConsumer {
 
   async #print(records: Awaited<ReturnType<TopicReader['fetch']>>): Promise<void> {
     const { messagesMax, format } = this.#options;
-    if (this.#count >= messagesMax) return;
+    if (this.#recordCount >= messagesMax) return;
     const lines: Buffer[] = [];
     try {
       for (const record of records) {
         const line = format(record);
         if (line !== undefined) lines.push(line);
-        this.#count += 1;
-        if (this.#count >= messagesMax) break;
+        this.#recordCount += 1;
+        if (this.#recordCount >= messagesMax) break;
       }
     } finally {
       if (lines.length > 0 && !(await this.#call.streams.write(Buffer.concat(lines)))) this.#isOutputClosed = true;
@@ -125,15 +125,15 @@ class ConsoleConsumer {
     if (this.#options.commits && !this.#isOutputClosed) await this.#member?.commit();
   }
 
-  /** The tool outlasts the restart of a broker. */
-  async #tolerating(step: () => Promise<void>): Promise<void> {
+  /** Runs a step. After a transient failure, such as the restart of a broker, it warns and pauses instead of throwing. */
+  async #ignoringTransientErrors(step: () => Promise<void>): Promise<void> {
     try {
       await step();
     } catch (error) {
       if (!(error instanceof NotYet || (error instanceof SourceError && error.code === 'unreachable'))) throw error;
       const trouble = error instanceof NotYet ? error.message : 'A broker cannot be reached.';
-      if (trouble !== this.#trouble) this.#options.warn(`${trouble} Trying again.`);
-      this.#trouble = trouble;
+      if (trouble !== this.#lastWarning) this.#options.warn(`${trouble} Trying again.`);
+      this.#lastWarning = trouble;
       await delay(kafkaToolRetryMs);
     }
   }

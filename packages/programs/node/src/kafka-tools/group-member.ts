@@ -5,7 +5,7 @@ import { kafkaToolWaitMs } from '../limits.ts';
 import { mustSucceed, type ToolClient } from './tool.ts';
 import { byTopic, type Cursor } from './topic-reader.ts';
 
-const passing = [
+const retriableErrors = [
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
   ErrorCode.NOT_COORDINATOR,
@@ -40,9 +40,9 @@ export class GroupMember {
       subscribedTopicNames: topics,
       topicPartitions: this.#assigned,
     });
-    const lost: readonly number[] = [ErrorCode.FENCED_MEMBER_EPOCH, ErrorCode.UNKNOWN_MEMBER_ID];
-    const isLost = lost.includes(response.errorCode);
-    if (!isLost) mustSucceed([response], passing);
+    const lostMembershipErrors: readonly number[] = [ErrorCode.FENCED_MEMBER_EPOCH, ErrorCode.UNKNOWN_MEMBER_ID];
+    const isLost = lostMembershipErrors.includes(response.errorCode);
+    if (!isLost) mustSucceed([response], retriableErrors);
     this.#epoch = isLost ? 0 : response.memberEpoch;
     this.#assigned = isLost ? [] : (response.assignment?.topicPartitions ?? this.#assigned);
 
@@ -75,7 +75,7 @@ export class GroupMember {
     const response = await this.#client.request(await this.#coordinator(), 'OffsetCommit', request);
     mustSucceed(
       response.topics.flatMap(({ partitions }) => partitions),
-      passing,
+      retriableErrors,
     );
     for (const cursor of moved) this.#committed.set(cursor, cursor.position);
   }
@@ -87,7 +87,7 @@ export class GroupMember {
 
   async #coordinator(): Promise<number> {
     const response = await this.#client.request('any', 'FindCoordinator', { key: this.#ids.groupId });
-    mustSucceed([response], passing);
+    mustSucceed([response], retriableErrors);
     return response.nodeId;
   }
 
@@ -98,7 +98,7 @@ export class GroupMember {
     }));
     const request = { groupId: this.#ids.groupId, topics, requireStable: true };
     const response = await this.#client.request(coordinator, 'OffsetFetch', request);
-    mustSucceed([response, ...response.topics.flatMap(({ partitions }) => partitions)], passing);
+    mustSucceed([response, ...response.topics.flatMap(({ partitions }) => partitions)], retriableErrors);
     for (const cursor of cursors) {
       const { committedOffset = -1 } =
         response.topics

@@ -7,7 +7,7 @@ import { producerTool } from './producer.ts';
 import { type Tool, ToolCall, type ToolStreams } from './tool.ts';
 import { configsTool, topicsTool } from './topics.ts';
 
-/** A text is the command of Ottla that does the job. deploy/docker/install.sh links each name. */
+/** The tools by name. A string is the `ottla` command that replaces a missing tool. deploy/docker/install.sh links each name. */
 const tools = new Map<string, Tool | string>([
   ['kafka-topics', topicsTool],
   ['kafka-configs', configsTool],

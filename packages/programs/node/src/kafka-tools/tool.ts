@@ -35,7 +35,7 @@ export interface ToolStreams {
   readonly stopSignal: () => AbortSignal;
 }
 
-/** It finds the brokers, and connects again after a failure. */
+/** A client that finds the brokers, and connects again after a failure. */
 export type ToolClient = SourceClient<ToolApi>;
 
 const propertyFlags = ['command-property', 'consumer-property', 'producer-property'];
@@ -110,13 +110,13 @@ export class ToolCall {
     return new Map([...parseProperties(text, 'java'), ...this.pairs(...propertyFlags)]);
   }
 
-  /** For those on the command line. A file is usually shared with other clients. */
+  /** Warns of ignored client properties, but only of those on the command line. A file is usually shared with other clients. */
   nameIgnoredClientProperties(used: RegExp): void {
     const ofConnection = /^(security|sasl|ssl)\.|^client\.id$|^request\.timeout\.ms$/;
     this.nameIgnored(this.pairs(...propertyFlags), used, ofConnection);
   }
 
-  /** Kafka's tools run with any property too. */
+  /** Warns of the properties that match none of `used`. They are no error, because Kafka's tools accept any property too. */
   nameIgnored(properties: ReadonlyMap<string, string>, ...used: readonly RegExp[]): void {
     const ignored = [...properties.keys()].filter((name) => !used.some((pattern) => pattern.test(name)));
     if (ignored.length > 0) this.streams.warn(`Ottla's version of this tool ignores ${ignored.join(', ')}.`);

@@ -39,7 +39,7 @@ export interface ReadOptions {
 
 type Fetched = SourceResponse<'Fetch'>['responses'][number]['partitions'][number];
 
-/** They end when the metadata has been read again. */
+/** Errors that go away when the metadata has been read again. */
 const leaderChanges = [
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.LEADER_NOT_AVAILABLE,
@@ -82,6 +82,7 @@ export class TopicReader {
   }
 
   async #resetPosition({ leaderId, topic, partition }: Cursor, isolationLevel: number): Promise<number | undefined> {
+    // ListOffsets takes the timestamp -2 for the earliest offset, and -1 for the latest.
     const partitions = [{ partitionIndex: partition, timestamp: this.#options.reset === 'earliest' ? -2 : -1 }];
     const request = { replicaId: -1, isolationLevel, topics: [{ name: topic, partitions }] };
     const results = (await this.#client.request(leaderId, 'ListOffsets', request)).topics.flatMap(

@@ -38,7 +38,7 @@ export async function writeAddressFile(
   }
 }
 
-/** Call it while the directory is still locked. The node's `files` leave a copy alone that has replaced it. On a volume that has failed, the file stays as after a kill. */
+/** Call it while the directory is locked. The node's `files` do not touch a directory that was replaced. Failures are ignored. */
 export function removeAddressFile(files: FileSystem, directory: string): Promise<void> {
   return files.remove(`${directory}/${nodeAddressPath}`).catch(() => undefined);
 }

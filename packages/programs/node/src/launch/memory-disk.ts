@@ -1,4 +1,4 @@
-/** Apart from `start-node.ts`, so that `ottla` can export it without loading the broker. */
+/** The in-memory disk of a node. It is apart from `start-node.ts`, so that it can be exported without loading the broker. */
 import type { Platform } from '@ottla/base';
 import { createMemoryFileSystem, createMemoryKeyValueStores } from '@ottla/platform-node';
 

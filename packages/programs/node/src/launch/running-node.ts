@@ -1,4 +1,4 @@
-/** Apart from `node-handle.ts`, whose declarations would publish the types of the node's parts. */
+/** The public type of a node. It is apart from `node-handle.ts`, whose declarations would publish the types of the node's parts. */
 import type { ByteSize, Client, ConnectOptions } from '@ottla/client';
 import type { NodePorts } from '../node/ports-file.ts';
 import type { TestSecurity } from '../security/test-security.ts';

@@ -20,7 +20,7 @@ type Extension = (config: OpenId.Configuration) => void;
 
 /** The console as a client of the provider. The two configurations differ in how they send the secret. */
 interface Client {
-  /** The one that was accepted last. */
+  /** The configuration that the provider accepted last. */
   config: OpenId.Configuration;
   alternative?: OpenId.Configuration;
 }
@@ -33,9 +33,9 @@ class OpenIdProvider implements SignInProvider {
   readonly #library: typeof OpenId;
   readonly #settings: SignInSettings;
   readonly #log: ThrottledLog;
-  readonly #turns: RequestBudget;
-  /** Undefined again after a failure. */
-  #discovered: Promise<Client> | undefined;
+  readonly #signInBudget: RequestBudget;
+  /** The result of the provider's discovery. It is reset after a failure, so that the next call tries again. */
+  #discoveredClient: Promise<Client> | undefined;
   #hasReportedNoRenewal = false;
 
   constructor(library: typeof OpenId, settings: SignInSettings, { logger, clock, timers }: KeysPlatform) {
@@ -43,7 +43,7 @@ class OpenIdProvider implements SignInProvider {
     this.#settings = settings;
     // This process passes only errors to the node's log.
     this.#log = new ThrottledLog({ ...logger, warn: (event, fields) => logger.error(event, fields) }, clock);
-    this.#turns = new RequestBudget(signInsAtOnceMax, timers);
+    this.#signInBudget = new RequestBudget(signInsAtOnceMax, timers);
   }
 
   start({ isRenewable = true } = {}): ReturnType<SignInProvider['start']> {
@@ -74,7 +74,7 @@ class OpenIdProvider implements SignInProvider {
     // A tab without an attempt has the empty verifier. Anyone can compute its digests, and the library would omit PKCE.
     if (verifier === '' || url.searchParams.get('state') !== checks.expectedState)
       throw new HttpError(401, 'this sign-in was not started in this tab; sign in again');
-    return this.#turns.with(1, () =>
+    return this.#signInBudget.with(1, () =>
       this.#call(async (client) => {
         const tokens = await this.#requestTokens(client, (config) =>
           this.#library.authorizationCodeGrant(config, url, checks),
@@ -103,7 +103,7 @@ class OpenIdProvider implements SignInProvider {
     return { ...signInOf(tokens), refreshToken };
   }
 
-  /** Only once, because an operator may have chosen sessions without renewal. */
+  /** Logs that the provider sends no refresh token. It does so only once, because an operator may have chosen that. */
   #reportNoRenewal(): void {
     if (this.#hasReportedNoRenewal || !this.#settings.asksForRefreshToken) return;
     this.#hasReportedNoRenewal = true;
@@ -115,7 +115,7 @@ class OpenIdProvider implements SignInProvider {
     });
   }
 
-  /** Okta can leave a claim with groups out of an ID token. Nodes and workers see only that token, and would miss a deny rule. */
+  /** Refuses an ID token that lacks groups which the user has, as Okta's can. Nodes see only that token, and would miss a deny rule. */
   async #checkGroups(config: OpenId.Configuration, tokens: Tokens): Promise<void> {
     const claims = claimsOf(tokens);
     const empty = this.#settings.tokens.groupClaims.filter((claim) => isEmptyClaim(claims, claim));
@@ -152,18 +152,18 @@ class OpenIdProvider implements SignInProvider {
   }
 
   async #call<Result>(work: (client: Client) => Promise<Result>): Promise<Result> {
-    this.#discovered ??= this.#discover().catch((error: unknown) => {
-      this.#discovered = undefined;
+    this.#discoveredClient ??= this.#discover().catch((error: unknown) => {
+      this.#discoveredClient = undefined;
       throw error;
     });
     try {
-      return await work(await this.#discovered);
+      return await work(await this.#discoveredClient);
     } catch (error) {
       throw error instanceof HttpError ? error : this.#failureOf(error);
     }
   }
 
-  /** An outage or a wrong client secret is no refusal of the user, whose token stays in use. */
+  /** Maps an error to 401 if the provider has refused the user, and otherwise to 503, after which the user's token stays in use. */
   #failureOf(error: unknown): HttpError {
     const isOfBrowser = error instanceof this.#library.AuthorizationResponseError;
     if (!isOfBrowser && !(error instanceof this.#library.ResponseBodyError))

@@ -5,7 +5,7 @@ import { loggedClaimCharsMax, tokenGroupsBytesMax } from '../limits.ts';
 
 const claimSettings = { user: 'sasl.oauthbearer.sub.claim.name', groups: 'sasl.oauthbearer.groups.claim.names' };
 
-/** A fault continues the words "the token". A missing claim is none: Keycloak omits it for a user without groups. */
+/** Returns the groups, or a `fault` that continues the words "the token". A missing claim is no fault: Keycloak omits an empty one. */
 export function groupsOf(
   claims: Readonly<Record<string, unknown>>,
   { groupClaims, userPrefix }: Pick<TokenSettings, 'groupClaims' | 'userPrefix'>,
@@ -51,7 +51,7 @@ export function isEmptyClaim(claims: object, claim: string): boolean {
   return [claimAt(claims, claim) ?? []].flat().every((name) => name === '');
 }
 
-/** Only the last word is compared: `resource_access.account.roles` is no misspelling of `resource_access.ottla.roles`. */
+/** A claim of which `claim` may be a misspelling. Only the last word may differ: `a.account.roles` is not similar to `a.ottla.roles`. */
 function similarClaim(claims: object, claim: string, configured: readonly string[]): string | undefined {
   const start = claim.replace(/[\w-]*$/, '');
   const others = textClaimsOf(claims).filter((path) => path.startsWith(start) && !configured.includes(path));

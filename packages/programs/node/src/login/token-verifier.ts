@@ -51,7 +51,7 @@ export function createTokenVerifier(issuers: readonly TokenSettings[], platform:
   };
 }
 
-/** An issuer without a prefix could call a user or a group `k8s:shop`. */
+/** Refuses names with another issuer's prefix. Otherwise an issuer without a prefix could call a user or a group `k8s:shop`. */
 function withOwnNames(verdict: Verdict, own: TokenSettings, issuers: readonly TokenSettings[]): Verdict {
   if (verdict.refusal !== undefined || own.userPrefix !== '') return verdict;
   const names = [verdict.user, ...(verdict.groups ?? [])];
@@ -67,7 +67,7 @@ function hasAudience(
   return audiences.some((audience) => received.includes(audience));
 }
 
-/** A token is refused for its key only after the keys were loaded for it. */
+/** The verifier of one issuer. Before it refuses a token for its key or signature, it reloads the issuer's keys. */
 function verifierOf(settings: TokenSettings, platform: KeysPlatform): VerifyToken {
   const keys = new IssuerKeys(settings, platform);
   const log = new ThrottledLog(platform.logger, platform.clock);
@@ -106,7 +106,7 @@ function verifierOf(settings: TokenSettings, platform: KeysPlatform): VerifyToke
   };
 }
 
-/** Rejects with an error of the library. */
+/** Checks the signature, and then the claims. Rejects with the library's error if the library's own checks fail. */
 async function verified(
   jose: typeof Jose,
   { token, key, nowMs }: { readonly token: string; readonly key: Jose.JWTVerifyGetKey; readonly nowMs: number },
@@ -156,7 +156,7 @@ const faults = new Map<unknown, string>([
   ['ERR_JOSE_ALG_NOT_ALLOWED', 'is not signed with RSA, ECDSA or EdDSA'],
 ]);
 
-/** The library's own messages may quote the token. */
+/** Our text for an error of the library, whose own messages may quote the token. */
 function faultOf(error: unknown): string {
   const { code, claim } = error as { readonly code?: unknown; readonly claim?: unknown };
   return faults.get(code) ?? claimFaults.get(claim) ?? 'is not a valid JSON Web Token';

@@ -16,7 +16,7 @@ export class HeldDirectory {
   #interval: Timer | undefined;
   #hasUncheckedWrites = false;
   #checking: Promise<void> | undefined;
-  /** Once it is set, it stays. */
+  /** The error that reports the loss of the directory. It is never reset. */
   #loss: FileSystemError | undefined;
   #isReleased = false;
 
@@ -27,7 +27,7 @@ export class HeldDirectory {
     this.#onLoss = onLoss;
   }
 
-  /** Undefined if the write need not wait. Rejects if the directory is lost. */
+  /** Returns the check that a write must wait for; undefined if it need not wait. Rejects if the directory is lost. */
   admitWrite(): Promise<void> | undefined {
     if (this.#loss !== undefined) return Promise.reject(this.#loss);
     if (this.#interval === undefined) return this.check().then(() => this.#startInterval());
@@ -41,7 +41,7 @@ export class HeldDirectory {
     if (this.#loss !== undefined) throw this.#loss;
   }
 
-  /** A lost directory may belong to another node. */
+  /** Does nothing for a lost directory, which may belong to another node now. */
   markStopping(): void {
     if (this.#loss === undefined) this.#lock.markStopping?.();
   }

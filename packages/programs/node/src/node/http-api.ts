@@ -82,7 +82,7 @@ export class HttpApi implements MountPoint {
     }
   }
 
-  /** The setting `http.api` does not apply, because it protects a port that has no login. */
+  /** Serves a request of a mounted console. The `http.api` setting does not apply, because it protects a port that has no login. */
   async handleMounted(request: AdmittedRequest): Promise<Response> {
     const { MountedExchange } = await import('../http/mount/mounted-exchange.ts');
     this.#checkRoom();
@@ -124,7 +124,7 @@ export class HttpApi implements MountPoint {
     this.#exchanges.delete(id);
   }
 
-  /** Open requests get a moment for their last words, such as the event that ends a stream. */
+  /** Ends the process of the routes. Open requests first get a moment to finish, for example with the event that ends a stream. */
   async close(): Promise<void> {
     this.#stopping.abort();
     const routes = await this.#routes?.catch(() => undefined);

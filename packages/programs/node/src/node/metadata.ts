@@ -47,11 +47,11 @@ export interface NodeMetadata extends NodeQuorum {
 /** Creates the service on `<directory>/metadata`. */
 export function makeMetadata(platform: Platform, options: MetadataOptions): NodeMetadata {
   const { identity, settings, onFailure } = options;
-  const measured = new QuorumMetrics(platform.metrics);
-  const stores = timedStores(platform.keyValueStores, platform.clock, measured.syncSeconds);
+  const quorumMetrics = new QuorumMetrics(platform.metrics);
+  const stores = timedStores(platform.keyValueStores, platform.clock, quorumMetrics.syncSeconds);
   const made: { service?: MetadataService } = {};
   const quorum = makeQuorum({ ...platform, keyValueStores: stores }, options, () => made.service?.image());
-  measured.watch(() => quorum.log.member);
+  quorumMetrics.watch(() => quorum.log.member);
   const { metadataLogBytes, watchHistoryBytes } = brokerSettings(settings.resolved).memory;
   const { createMetadataService = (given: MetadataServiceOptions) => new MetadataService(given) } = options;
   const service = createMetadataService({
@@ -150,7 +150,7 @@ function mustBeSingleNode(log: QuorumLog, directory: string): void {
   );
 }
 
-/** The same for a host. Its further brokers would also tell the other members to reach them at 127.0.0.1. */
+/** Like `mustBeSingleNode`, for a host with several brokers. Its further brokers would tell other members to reach them at 127.0.0.1. */
 export function mustBeSingleHost({ log, self }: NodeMetadata, directory: string): void {
   const members = membersOf(log.node.status().membership);
   const host = self.hostId ?? self.nodeId;
@@ -173,11 +173,11 @@ export async function joinCluster(
   { directory, identity }: Pick<MetadataOptions, 'directory' | 'identity'>,
   { platform, watch }: { readonly platform: Pick<Platform, 'timers'>; readonly watch: StartWatch },
 ): Promise<void> {
-  const again = (): Promise<void> => wait(platform.timers, caughtUpAgainMs);
+  const pauseBeforeRetry = (): Promise<void> => wait(platform.timers, caughtUpAgainMs);
   for (;;) {
-    await giveItsId(service, identity.clusterId);
+    await initialiseClusterId(service, identity.clusterId);
     if (watch.isGivenUp || (service.image().cluster.clusterId !== '' && (await service.caughtUp()))) break;
-    await again();
+    await pauseBeforeRetry();
   }
   const { clusterId } = service.image().cluster;
   if (clusterId === identity.clusterId || watch.isGivenUp) return;
@@ -188,21 +188,21 @@ export async function joinCluster(
 }
 
 /** The first node to do this sets the id of the cluster. Without a leader nothing happens. */
-async function giveItsId(service: MetadataService, clusterId: string): Promise<void> {
+async function initialiseClusterId(service: MetadataService, clusterId: string): Promise<void> {
   if (service.image().cluster.clusterId !== '') return;
   const result = await service.submit({ kind: 'initialiseCluster', clusterId });
   const outcome = result.kind === 'committed' ? result.reply.outcome : result.outcome;
-  const mayComeAgain: readonly ErrorCode[] = [
+  const toleratedCodes: readonly ErrorCode[] = [
     ErrorCode.NONE,
     ErrorCode.NOT_CONTROLLER,
     ErrorCode.REQUEST_TIMED_OUT,
     ErrorCode.INCONSISTENT_CLUSTER_ID,
   ];
-  if (mayComeAgain.includes(outcome.code)) return;
+  if (toleratedCodes.includes(outcome.code)) return;
   throw new NodeError('metadata', `the metadata of a new cluster could not be written: ${outcome.message}`);
 }
 
-/** For the calls that `decideIdentity` lets pass, such as an unverified one. This may still be the wrong directory. */
+/** Reports a call from another cluster that has not stopped this node, such as an unverified one. The directory may still be wrong. */
 export function foreignCallFindings({ identityLoop: { foreignCall: call }, log }: NodeMetadata): NodeFinding[] {
   if (call === undefined || log.node.membership.voters.length > 1) return [];
   const origin = call.caller === 'foreign' ? 'of another cluster' : 'from outside this cluster';

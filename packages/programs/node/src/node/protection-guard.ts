@@ -82,7 +82,7 @@ export class ProtectionGuard {
     while (!(await watch.waitFor(reason, this.#report(cluster, dropped))))
       await watch.waitFor(reason, wait(this.#ports.timers, protectionsRetryMs));
     if (dropped.length > 0) this.#ports.logger.warn('security.protections_dropped', { protections: dropped.join() });
-    return this.#configured.length === 0 ? () => Promise.resolve() : this.#follow(cluster);
+    return this.#configured.length === 0 ? () => Promise.resolve() : this.#keepUpdated(cluster);
   }
 
   findings({ metadata, members }: JoinedCluster): NodeFinding[] {
@@ -129,8 +129,8 @@ export class ProtectionGuard {
     return given.some((one) => one === 'all' || one === name || name.startsWith(`${one}.`));
   }
 
-  /** There is more to remember when the feature level rises, or when the last node without a protection is removed. */
-  #follow(cluster: JoinedCluster): () => Promise<void> {
+  /** Stores the protections again when the cluster changes, as when the feature level rises or a node without a protection is removed. */
+  #keepUpdated(cluster: JoinedCluster): () => Promise<void> {
     const { timers, logger } = this.#ports;
     let timer: Timer | undefined;
     let writing = Promise.resolve();
@@ -165,7 +165,7 @@ export class ProtectionGuard {
     this.#stored = names;
   }
 
-  /** Resolves with false if it must be repeated. Most starts have nothing new to report, and send nothing. */
+  /** Writes this node's protections to the metadata, if they have changed. Resolves with false if it must be repeated. */
   async #report({ metadata, members }: JoinedCluster, dropped: readonly string[]): Promise<boolean> {
     const { nodeId } = this.#node.identity;
     const names = this.#isSuspended ? [] : this.#configured;

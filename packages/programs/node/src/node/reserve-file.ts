@@ -14,12 +14,12 @@ export function essentialDirectories(dataDirectory: string): readonly string[] {
   return [dataDirectory, `${dataDirectory}/logs`, `${dataDirectory}/metadata`];
 }
 
-/** Precedes the first write of a start. */
+/** Frees reserved space on volumes that are full. Call it before the first write of a start. */
 export async function makeRoomForStart(files: FileSystem, dataDirectory: string): Promise<void> {
   for (const directory of essentialDirectories(dataDirectory)) await drawOnReserve(files, directory);
 }
 
-/** Gives up half of the reserve, unless that much is free. A program that takes each free byte so leaves a part for the next attempt. */
+/** Frees half of the reserve, unless that much is free already. The other half is for the next attempt, if another program takes it all. */
 export async function drawOnReserve(files: FileSystem, directory: string): Promise<void> {
   try {
     const half = Math.floor((await reserveBytesIn(files, directory)) / 2);

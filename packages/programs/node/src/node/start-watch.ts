@@ -11,8 +11,8 @@ export interface StartWatchOptions {
 export class StartWatch {
   readonly #options: StartWatchOptions;
   #reason: () => string = () => 'the node is starting';
-  #givenUp: Error | undefined;
-  #reportGivenUp: (error: Error) => void = () => undefined;
+  #cancellation: Error | undefined;
+  #rejectCurrentWait: (error: Error) => void = () => undefined;
 
   constructor(options: StartWatchOptions) {
     this.#options = options;
@@ -24,7 +24,7 @@ export class StartWatch {
   }
 
   get isGivenUp(): boolean {
-    return this.#givenUp !== undefined;
+    return this.#cancellation !== undefined;
   }
 
   /** Cancels the start, because the node must stop. */
@@ -34,22 +34,22 @@ export class StartWatch {
 
   /** Cancels the start: its current or next wait fails with this error. */
   giveUp(error: Error): void {
-    this.#givenUp ??= error;
-    this.#reportGivenUp(this.#givenUp);
+    this.#cancellation ??= error;
+    this.#rejectCurrentWait(this.#cancellation);
   }
 
   /** Waits for this work and reports the reason. Rejects immediately if the start is cancelled. */
   async waitFor<Result>(reason: () => string, work: Promise<Result>): Promise<Result> {
     this.#reason = reason;
     const reminder = this.#reportLater();
-    const givenUp = new Promise<never>((_, reject) => {
-      this.#reportGivenUp = reject;
+    const cancelled = new Promise<never>((_, reject) => {
+      this.#rejectCurrentWait = reject;
     });
-    if (this.#givenUp !== undefined) this.#reportGivenUp(this.#givenUp);
+    if (this.#cancellation !== undefined) this.#rejectCurrentWait(this.#cancellation);
     try {
-      return await Promise.race([work, givenUp]);
+      return await Promise.race([work, cancelled]);
     } finally {
-      this.#reportGivenUp = () => undefined;
+      this.#rejectCurrentWait = () => undefined;
       reminder.cancel();
     }
   }

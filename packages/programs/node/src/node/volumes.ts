@@ -29,7 +29,7 @@ export class Volumes implements LogVolume {
   /** The first directory of the node on each volume. */
   #directories: readonly string[] = [];
   /** The one of them that shares its volume with `logs/`. */
-  #ofLogs: string;
+  #logsVolumeDirectory: string;
   readonly #spaces = new Map<string, VolumeSpace>();
   #timer: Timer | undefined;
   #checking: Promise<void> | undefined;
@@ -38,28 +38,28 @@ export class Volumes implements LogVolume {
   constructor(ports: VolumePorts, options: VolumesOptions) {
     this.#ports = ports;
     this.#options = options;
-    this.#ofLogs = options.dataDirectory;
+    this.#logsVolumeDirectory = options.dataDirectory;
   }
 
   get isShort(): boolean {
-    return this.#spaces.get(this.#ofLogs)?.isShort === true;
+    return this.#spaces.get(this.#logsVolumeDirectory)?.isShort === true;
   }
 
   get freeBytes(): number {
-    return this.#spaces.get(this.#ofLogs)?.freeBytes ?? 0;
+    return this.#spaces.get(this.#logsVolumeDirectory)?.freeBytes ?? 0;
   }
 
   get hasOwnVolumeForLogs(): boolean {
-    return this.#ofLogs !== this.#options.dataDirectory;
+    return this.#logsVolumeDirectory !== this.#options.dataDirectory;
   }
 
   /** The volumes without `logs/`, at their last check. */
   get others(): readonly VolumeSpace[] {
-    return [...this.#spaces.values()].filter(({ directory }) => directory !== this.#ofLogs);
+    return [...this.#spaces.values()].filter(({ directory }) => directory !== this.#logsVolumeDirectory);
   }
 
   makeRoom(): Promise<void> {
-    return drawOnReserve(this.#ports.files, this.#ofLogs);
+    return drawOnReserve(this.#ports.files, this.#logsVolumeDirectory);
   }
 
   /** The directories must exist. The reserve is written after the first interval, so that a start does not wait for it. */
@@ -70,7 +70,7 @@ export class Volumes implements LogVolume {
       const device = (await this.#ports.files.stat(directory))?.device;
       if (device === undefined || byDevice.has(device)) continue;
       byDevice.set(device, directory);
-      if (directory === `${dataDirectory}/logs`) this.#ofLogs = directory;
+      if (directory === `${dataDirectory}/logs`) this.#logsVolumeDirectory = directory;
     }
     this.#directories = [...byDevice.values()];
     await this.#check({ keepsReserves: false });
@@ -100,18 +100,20 @@ export class Volumes implements LogVolume {
     });
   }
 
-  /** A volume is short from twice the minimum on, which is also where `ottla doctor` begins to warn. */
+  /** A volume counts as short below twice the minimum of free bytes, where `ottla doctor` also begins to warn. */
   async #measure(directory: string): Promise<VolumeSpace> {
     const { files } = this.#ports;
     // The broker asks for `logs/` at the same moment, so both share one call to the system.
-    const path = directory === this.#ofLogs ? `${this.#options.dataDirectory}/logs` : directory;
+    const path = directory === this.#logsVolumeDirectory ? `${this.#options.dataDirectory}/logs` : directory;
     const [freeBytes, volumeBytes] = await Promise.all([files.freeBytes(path), files.volumeBytes(path)]);
-    const configured = directory === this.#ofLogs ? this.#options.minFreeBytes : 0;
+    const configured = directory === this.#logsVolumeDirectory ? this.#options.minFreeBytes : 0;
     const isShort = freeBytes < 2 * Math.max(configured, defaultReserveBytes(volumeBytes));
     return { directory, freeBytes, volumeBytes, isShort };
   }
 
-  /** A full volume gets one half at once, so that the metadata stays writable. The other half is for deletions and starts. */
+  /**
+   * Creates the reserve file if there is room. On a full volume it frees half for the metadata, and keeps half for deletions and starts.
+   */
   async #keepReserve({ directory, freeBytes, volumeBytes }: VolumeSpace): Promise<void> {
     const { files, logger } = this.#ports;
     const wantedBytes = Math.min(reserveFileBytesMax, Math.floor(volumeBytes * reserveFileShare));

@@ -7,8 +7,8 @@ import { keptCodecCharsMax, keptCodecsMax } from '../limits.ts';
 
 type Codecs = Awaited<ReturnType<typeof loadCodecs>>;
 
-const kept = new Map<string, Codecs>();
-let keptChars = 0;
+const codecCache = new Map<string, Codecs>();
+let cachedChars = 0;
 
 /** The first invalid records. The broker has checked the batch and the ids of its records. */
 export async function validateBatch(
@@ -35,14 +35,14 @@ export async function validateBatch(
 }
 
 export async function codecsOf({ key, type, text, references }: ValidateJob['schemas'][string]): Promise<Codecs> {
-  const known = kept.get(key);
-  if (known !== undefined) return known;
+  const cached = codecCache.get(key);
+  if (cached !== undefined) return cached;
   const codecs = await loadCodecs(await parseSchema({ type: type as SchemaType, text, references }));
-  if (kept.size >= keptCodecsMax || keptChars > keptCodecCharsMax) {
-    kept.clear();
-    keptChars = 0;
+  if (codecCache.size >= keptCodecsMax || cachedChars > keptCodecCharsMax) {
+    codecCache.clear();
+    cachedChars = 0;
   }
-  kept.set(key, codecs);
-  keptChars += references.reduce((sum, reference) => sum + reference.text.length, text.length);
+  codecCache.set(key, codecs);
+  cachedChars += references.reduce((sum, reference) => sum + reference.text.length, text.length);
   return codecs;
 }

@@ -66,7 +66,7 @@ export async function initSecurity(directory: string, wishes: CertificateWishes)
   const files = [
     open('ca.pem', authority.certificate, 'the CA that nodes and clients trust'),
     secret(authorityKeyName, authority.key, 'the key of the CA; no node needs it'),
-    ...(await issued(authority, subjects, wishes.days)),
+    ...(await issueFor(authority, subjects, wishes.days)),
     secret('admin.password', `${password}\n`, 'the password of the user admin'),
     ...connectPassword(directory, wishes),
     open('node.yaml', nodeYaml, 'the settings of all nodes'),
@@ -88,11 +88,11 @@ export async function issueCertificates(
   wishes: CertificateWishes,
 ): Promise<readonly SecurityFile[]> {
   const subjects = subjectsOf(wishes);
-  const certificates = await issued(await authorityIn(directory), subjects, wishes.days);
+  const certificates = await issueFor(await authorityIn(directory), subjects, wishes.days);
   return written(directory, [...certificates, ...connectPassword(directory, wishes)]);
 }
 
-/** An existing one stays, because running workers use it. */
+/** Plans the password file of Connect workers. An existing one stays, because running workers use it. */
 function connectPassword(directory: string, { connectHosts = [] }: CertificateWishes): readonly PlannedFile[] {
   const name = 'connect.password';
   if (connectHosts.length === 0 || existsSync(join(directory, name))) return [];
@@ -119,7 +119,7 @@ export async function reissued(directory: string, authority: KeyedCertificate, d
       return { name, commonName, hosts: hostsIn(certificate).map(checkedHost) };
     }),
   );
-  return issued(authority, subjects, days);
+  return issueFor(authority, subjects, days);
 }
 
 /** The DNS names and IP addresses for which a certificate is valid. */
@@ -171,7 +171,7 @@ function serversOf({ nodes = new Map(), hosts = [] }: CertificateWishes): readon
   return [...new Set(firsts)];
 }
 
-async function issued(
+async function issueFor(
   authority: KeyedCertificate,
   subjects: readonly Subject[],
   days = certificateDaysDefault,

@@ -18,7 +18,7 @@ import { storageSettings } from '../settings/storage-settings.ts';
 export interface BackupLocation {
   /** The `remote.storage.url` of the lost cluster. */
   readonly url: string;
-  /** Default: the AWS SDK locations in its usual locations. */
+  /** Default: the credentials that the AWS SDK finds in its usual locations. */
   readonly accessKeyId?: string | undefined;
   readonly secretAccessKey?: string | undefined;
   /** `remote.request.timeout.ms`: how long a request may move no bytes, in milliseconds or as a text like `30s`. */

@@ -51,10 +51,10 @@ export async function* readLogFile(path: string): AsyncGenerator<FileRecords, vo
       problems.push(batch);
       break;
     }
-    const ahead = markers.get(batchProducerId(batch, 0));
-    if (batchIsControl(batch, 0)) ahead?.pop();
+    const laterMarkers = markers.get(batchProducerId(batch, 0));
+    if (batchIsControl(batch, 0)) laterMarkers?.pop();
     else {
-      const transaction = batchIsTransactional(batch, 0) ? (ahead?.at(-1) ?? 'open') : 'none';
+      const transaction = batchIsTransactional(batch, 0) ? (laterMarkers?.at(-1) ?? 'open') : 'none';
       const records = recordsOf(batch, compression);
       if (typeof records === 'string') problems.push(records);
       else yield { records, transaction };

@@ -68,7 +68,7 @@ export async function recoverNode({ dataDir, execute }: RecoverNodeOptions): Pro
       nodeId: undefined,
       clusterId: undefined,
     });
-    return await recovered(files, { directory, execute, identity, locks });
+    return await recoverLocked(files, { directory, execute, identity, locks });
   } catch (error) {
     if (!(error instanceof MetadataLogError)) throw error;
     throw new NodeError('metadata', `${messageOf(error)} Nothing was changed.`, { cause: error });
@@ -85,7 +85,7 @@ interface Recovery {
   readonly locks: DirectoryLock[];
 }
 
-async function recovered(files: FileSystem, recovery: Recovery): Promise<RecoveredNode> {
+async function recoverLocked(files: FileSystem, recovery: Recovery): Promise<RecoveredNode> {
   const { directory, execute, identity } = recovery;
   const { nodeId, clusterId } = identity;
   const path = `${directory}/metadata`;
@@ -137,12 +137,12 @@ async function replaceLog(
   log: Omit<Parameters<typeof foundRestoredLog>[0], 'path'>,
 ): Promise<string> {
   const path = `${directory}/metadata`;
-  const made = `${directory}/${newName}`;
-  await files.removeDirectory(made);
-  await foundRestoredLog({ ...log, path: made });
+  const newLogPath = `${directory}/${newName}`;
+  await files.removeDirectory(newLogPath);
+  await foundRestoredLog({ ...log, path: newLogPath });
   const oldMetadata = await freeName(files, `${directory}/${beforeRecoveryName}`);
   await files.rename(path, oldMetadata);
-  await files.rename(made, path);
+  await files.rename(newLogPath, path);
   await files.syncDirectory(directory);
   // The terms of the new log begin again, and the nodes of the earlier cluster are no longer its peers.
   await amendIdentity(files, directory, {
@@ -156,11 +156,11 @@ async function replaceLog(
 
 const newName = dataEntries.recoveredMetadata;
 
-/** An earlier recovery ended between its two renames. */
+/** Completes an earlier recovery that ended between its two renames. */
 async function finishInterrupted(files: FileSystem, directory: string): Promise<void> {
-  const [made, path] = [`${directory}/${newName}`, `${directory}/metadata`];
-  if ((await files.stat(path)) !== undefined || (await files.stat(made)) === undefined) return;
-  await files.rename(made, path);
+  const [newLogPath, path] = [`${directory}/${newName}`, `${directory}/metadata`];
+  if ((await files.stat(path)) !== undefined || (await files.stat(newLogPath)) === undefined) return;
+  await files.rename(newLogPath, path);
   await files.syncDirectory(directory);
 }
 

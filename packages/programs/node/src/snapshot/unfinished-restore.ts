@@ -5,7 +5,7 @@ import type { Backup, OpenPoint, Point } from '@ottla/tiers';
 import { unfinishedRestoreName } from '../node/identity/identity.ts';
 import { NodeError } from '../node-error.ts';
 
-/** It names the point whose records the logs have. */
+/** The file that names the point from which the unfinished logs come. */
 const sourceName = 'source';
 
 interface Wanted {
@@ -66,7 +66,7 @@ function sourceOf({ snapshot }: Point): string {
   return `${snapshot}\n`;
 }
 
-/** A restore that was interrupted in its last step has moved its logs and metadata out of the folder already. */
+/** Throws if the directory has a node's data. It first undoes the last step of an interrupted restore, which moves the logs out. */
 async function mustBeEmpty(files: FileSystem, directory: string): Promise<void> {
   const has = async (name: string): Promise<boolean> => (await files.stat(`${directory}/${name}`)) !== undefined;
   if ((await has(unfinishedRestoreName)) && !(await has('node.json'))) {

@@ -37,7 +37,7 @@ export function brokerSource(layout: HostLayout, index: number): SettingSource {
     ...Object.fromEntries(given.map(([name, { value }]) => [name, value])),
     'node.id': brokerIdAt(layout.firstId, index),
     'cluster.id': layout.clusterId,
-    ...shares(layout),
+    ...memoryShares(layout),
     ...ownQuorum(layout),
     ...ports(layout, index),
     ...(index === 0 ? {} : ofFurtherBroker(layout, index)),
@@ -55,7 +55,7 @@ export function checkLayout(layout: HostLayout): void {
 }
 
 /** A size that the user has set is for the host. Default sizes are for each broker, as far as its share of the machine allows. */
-function shares({ settings, indexes, memory }: HostLayout): Values {
+function memoryShares({ settings, indexes, memory }: HostLayout): Values {
   const granted = withinGrantedMemory(settings, { ...memory, containerBytes: systemBytesOf(memory) / indexes.length });
   const values: Values = { [memoryBytesMax.name]: settingValue(granted.resolved, memoryBytesMax) };
   const sizes = [memoryBytesMax.name, 'queued.max.request.bytes', 'remote.cache.bytes'];
@@ -65,7 +65,7 @@ function shares({ settings, indexes, memory }: HostLayout): Values {
   return values;
 }
 
-/** No other machine needs the peer ports of a host that is a cluster of its own. */
+/** The quorum settings of a host that is a cluster of its own. Its peer ports default to loopback, because no other machine needs them. */
 function ownQuorum({ settings, firstId, freePeerPorts }: HostLayout): Values {
   if (namesPeers(settings)) return {};
   const host = settings.peerHost ?? '127.0.0.1';
@@ -131,7 +131,7 @@ function memoryProblem(layout: HostLayout): string | undefined {
   if (systemBytes < count * systemBytesPerBrokerMin)
     return `they need at least ${inMebibytes(count * systemBytesPerBrokerMin)} of memory, and this machine or container has ${inMebibytes(systemBytes)}`;
   const { name, min = 0 } = memoryBytesMax;
-  if (Number(shares(layout)[name]) >= min) return undefined;
+  if (Number(memoryShares(layout)[name]) >= min) return undefined;
   return `${name} is divided among them, so it must be at least ${inMebibytes(count * min)}`;
 }
 

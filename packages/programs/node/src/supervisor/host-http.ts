@@ -28,7 +28,7 @@ export class HostHttp implements HttpListenerSource {
   readonly #apiOffBecause: string | undefined;
   readonly #exchanges = new Map<number, Exchange>();
   /** The pending requests, by broker and subject. */
-  readonly #questions = new Map<string, Promise<unknown>>();
+  readonly #pendingRequests = new Map<string, Promise<unknown>>();
   #lastId = 0;
 
   constructor(host: HostView, security: HttpSecurity, apiOffBecause: string | undefined) {
@@ -41,7 +41,7 @@ export class HostHttp implements HttpListenerSource {
     return this.#readinessOfAll('notReadyBecause');
   }
 
-  /** Load balancers send new clients to the ports of the first broker. */
+  /** Asks only the first broker, because load balancers send new clients to its ports. */
   notServingBecause(): Promise<string | undefined> {
     return this.#readiness('notServingBecause', this.#host.brokers.slice(0, 1));
   }
@@ -95,7 +95,7 @@ export class HostHttp implements HttpListenerSource {
     throw new Error((await this.notReadyBecause()) ?? 'no broker of this host serves; try again');
   }
 
-  /** A host that starts may still have to add brokers. */
+  /** The readiness of all needed brokers. A host that is starting is not ready, because it may still have to add brokers. */
   async #readinessOfAll(kind: Readiness): Promise<string | undefined> {
     const { phase, neededBrokers } = this.#host;
     const reason = await this.#readiness(kind, neededBrokers);
@@ -114,7 +114,7 @@ export class HostHttp implements HttpListenerSource {
     return (await Promise.all(reasons)).flat().join('; ') || undefined;
   }
 
-  /** Callers share an open question. So a broker that hangs collects none, and only the first callers wait for it. */
+  /** Sends a request with a timeout, or joins the pending one on this subject. So requests do not pile up at a broker that hangs. */
   async #sharedRequest<Result>(
     broker: KeptBroker,
     subject: string,
@@ -122,18 +122,18 @@ export class HostHttp implements HttpListenerSource {
     ask: (link: BrokerLink) => Promise<Result>,
   ): Promise<Result> {
     const key = `${broker.id} ${subject}`;
-    const open = this.#questions.get(key) as Promise<Result> | undefined;
-    if (open !== undefined) return open;
+    const pending = this.#pendingRequests.get(key) as Promise<Result> | undefined;
+    if (pending !== undefined) return pending;
     const asked = ask(broker.link());
     const question = new Promise<Result>((resolve, reject) => {
       const timer = setTimeout(() => reject(new Error('its process does not respond')), timeoutMs);
       const close = (): void => {
         clearTimeout(timer);
-        this.#questions.delete(key);
+        this.#pendingRequests.delete(key);
       };
       asked.finally(close).then(resolve, reject);
     });
-    this.#questions.set(key, question);
+    this.#pendingRequests.set(key, question);
     return question;
   }
 }

@@ -47,7 +47,7 @@ async function mustAllowFurtherBrokers({ metadata, identity }: AssembledNode, id
     );
 }
 
-/** A directory is deleted because of this response, so it must not come from outdated metadata. */
+/** The broker's replicas, registration and membership. It reads current metadata, because the result can get a directory deleted. */
 async function tiesOf(metadata: MetadataAccess, id: number): Promise<BrokerTies> {
   const quorum = await metadata.quorum.describe();
   if (!('members' in quorum) || !(await metadata.caughtUp())) throw new Error('the metadata has no leader');

@@ -18,7 +18,7 @@ export class MountedExchange {
     this.#parts = Symbol.asyncIterator in body ? body[Symbol.asyncIterator]() : body.values();
   }
 
-  /** Rejects if the connection ends within the body. */
+  /** Reads the next part of the request's body. Rejects if the connection ends within the body. */
   async read(): Promise<BodyPart> {
     const first = this.#first;
     this.#first = undefined;
@@ -57,7 +57,7 @@ export class MountedExchange {
     }
   }
 
-  /** The routes know of a body by its headers. A `Request` or a request of HTTP/2 can have a body without them. */
+  /** Adds `transfer-encoding` if the request has a body that no header announces, as HTTP/2 allows. The routes would miss it. */
   async #headers(): Promise<AdmittedRequest['headers']> {
     const { headers } = this.#request;
     if ('content-length' in headers || 'transfer-encoding' in headers) return headers;
@@ -66,7 +66,7 @@ export class MountedExchange {
   }
 }
 
-/** Calls `end` when nothing more will be read. */
+/** The body of a response as a stream. Calls `end` when nothing more will be read. */
 function bodyOf(
   first: Uint8Array,
   read: () => Promise<BodyPart>,

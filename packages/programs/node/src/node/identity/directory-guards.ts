@@ -1,4 +1,4 @@
-/** Two files by which a data directory and its operator tell each other that a start may not, or may, go on. */
+/** Two guard files: `new-node` lets a node start in an empty directory, and `claimed` keeps a node from starting at all. */
 
 import { type FileSystem, settingValue } from '@ottla/base';
 import { writeFileAtomically } from '@ottla/raft-node';
@@ -7,11 +7,11 @@ import { joinSettings } from '../../settings/joining.ts';
 import type { NodeSettings } from '../../settings/node-settings.ts';
 import { dataEntries } from '../data-entries.ts';
 
-/** The operator creates it on the volume, so it is missing whenever the volume is. */
+/** The operator creates this file on the volume, so it is missing whenever the volume is not mounted. */
 const permissionName = dataEntries.newNode;
 const claimName = dataEntries.claimed;
 
-/** For a directory without an identity. */
+/** With `data.dir.required`, throws unless the operator has created `new-node`. Call it for a directory without an identity. */
 export async function mustAllowNewNode(files: FileSystem, directory: string, settings: NodeSettings): Promise<void> {
   const path = `${directory}/${permissionName}`;
   if (!settingValue(settings.resolved, joinSettings.dataDirRequired) || (await files.stat(path)) !== undefined) return;
@@ -21,7 +21,7 @@ export async function mustAllowNewNode(files: FileSystem, directory: string, set
   );
 }
 
-/** For a directory that has its identity. */
+/** Removes `new-node`. Call it when the directory has its identity. */
 export async function usePermission(files: FileSystem, directory: string): Promise<void> {
   const path = `${directory}/${permissionName}`;
   if ((await files.stat(path)) !== undefined) await files.remove(path);

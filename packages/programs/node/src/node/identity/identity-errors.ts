@@ -13,12 +13,12 @@ interface RefusedNode {
   readonly settings: NodeSettings;
 }
 
-/** Never rejects. */
+/** Stores what the next start needs, and returns the error to report. Never rejects. */
 export async function afterRefusal(platform: Platform, node: RefusedNode, cause: IdentityError): Promise<NodeError> {
   const { code, message, call } = cause;
   const { directory, identity, settings } = node;
   const remember = (change: Parameters<typeof amendIdentity>[2]): Promise<boolean> =>
-    isStored(platform, amendIdentity(platform.files, directory, change));
+    tryStore(platform, amendIdentity(platform.files, directory, change));
   const peers = call && [...new Set([call.address, ...(identity.peers ?? [])])];
   if (code === 'claimed')
     return call ? afterClaim(platform, directory, message) : claimError(directory, message, { isStored: false });
@@ -34,14 +34,14 @@ export async function afterRefusal(platform: Platform, node: RefusedNode, cause:
   return new NodeError('refusedByFounder', `this node was refused during the bootstrap: ${message}`, { cause });
 }
 
-/** Never rejects. `reason` has no final full stop. */
+/** Records that another cluster claims this node, and returns the error. Never rejects. `reason` has no final full stop. */
 export async function afterClaim(platform: Platform, directory: string, reason: string): Promise<NodeError> {
-  await isStored(platform, recordClaim(platform.files, directory, reason));
+  await tryStore(platform, recordClaim(platform.files, directory, reason));
   return claimError(directory, reason);
 }
 
-/** The node must also stop if its disk is full. */
-async function isStored({ logger }: Platform, write: Promise<void>): Promise<boolean> {
+/** Resolves with whether the write succeeded. A failure is only logged, because the node must also stop if its disk is full. */
+async function tryStore({ logger }: Platform, write: Promise<void>): Promise<boolean> {
   try {
     await write;
     return true;

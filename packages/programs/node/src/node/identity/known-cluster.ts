@@ -11,22 +11,22 @@ interface RunningMetadata {
   readonly self: NodeAmongOthers;
 }
 
-type Known = Pick<NodeIdentity, 'bootstrapId' | 'peers'>;
+type ClusterFacts = Pick<NodeIdentity, 'bootstrapId' | 'peers'>;
 
-/** For a node that has caught up. Returns the function that ends it. */
+/** Stores the facts now and after each change. The node must have caught up. Returns a function that ends the updates. */
 export async function keepClusterKnown(
   { files, logger }: Pick<Platform, 'files' | 'logger'>,
   { directory, identity }: { readonly directory: string; readonly identity: NodeIdentity },
   made: RunningMetadata,
 ): Promise<() => Promise<void>> {
   const writes = new SerialQueue();
-  let stored: Known = identity;
+  let stored: ClusterFacts = identity;
   const store = async (): Promise<void> => {
-    const known = knownNow(made);
-    if (known.bootstrapId === stored.bootstrapId && known.peers?.join() === stored.peers?.join()) return;
+    const current = currentFacts(made);
+    if (current.bootstrapId === stored.bootstrapId && current.peers?.join() === stored.peers?.join()) return;
     try {
-      await amendIdentity(files, directory, known);
-      stored = known;
+      await amendIdentity(files, directory, current);
+      stored = current;
     } catch (error) {
       // A node with a full disk must still run, and its log has these facts too.
       logger.warn('node.peers_not_stored', { reason: messageOf(error) });
@@ -44,7 +44,7 @@ export async function keepClusterKnown(
 }
 
 /** The other voters, or one learner of the only voter. The brokers of its own host don't make a node part of a larger cluster. */
-function knownNow({ service, log, self }: RunningMetadata): Known {
+function currentFacts({ service, log, self }: RunningMetadata): ClusterFacts {
   const { bootstrapId } = service.image().cluster;
   const { voters, learners, labels } = log.node.membership;
   const host = self.hostId ?? self.nodeId;

@@ -18,7 +18,7 @@ export interface KeyedNode {
 
 export const canVerifyStandby = (node: KeyedNode): boolean => keysOf(node).length > 0;
 
-/** Only for a call that has the secret of the pair. Empty if the node has no key. */
+/** The signatures that the standby stores; empty if the node has no key. The call must have the secret of the pair. */
 export const pairProofFor = (node: KeyedNode, call: RpcCallInfo): string => signaturesOf(node, call).join('.');
 
 /** One matching key is enough, because the certificate may have been renewed while the node was down. */
