@@ -22,13 +22,13 @@ export function spreadPartitionNumbers(members: readonly NumberOwner[], count: n
     }))
     .sort((one, other) => other.had.length - one.had.length || (one.id < other.id ? -1 : 1));
   const owners = new Array<string | undefined>(count).fill(undefined);
-  const free: string[][] = [];
+  const vacanciesByRound: string[][] = [];
   for (const [index, { id, had }] of ordered.entries()) {
     const quota = Math.floor(count / ordered.length) + (index < count % ordered.length ? 1 : 0);
     const kept = had.filter((number) => owners[number] === undefined).slice(0, quota);
     for (const number of kept) owners[number] = id;
-    for (let round = 0; round < quota - kept.length; round += 1) (free[round] ??= []).push(id);
+    for (let round = 0; round < quota - kept.length; round += 1) (vacanciesByRound[round] ??= []).push(id);
   }
-  const takers = free.flat().values();
-  return owners.map((owner) => owner ?? takers.next().value ?? '');
+  const nextOwners = vacanciesByRound.flat().values();
+  return owners.map((owner) => owner ?? nextOwners.next().value ?? '');
 }

@@ -1,6 +1,6 @@
 /** Runs asynchronous tasks one after another. A failed task does not stop the next one. */
 export class SerialQueue {
-  /** Undefined while nothing runs. */
+  /** Settles when the task that was queued last has ended. Undefined while nothing runs. */
   #last: Promise<unknown> | undefined;
 
   get isIdle(): boolean {

@@ -7,20 +7,21 @@ import { mayBeFakeTimer } from '@ottla/base';
 import { fakeTimersWaitMsMax } from './limits.ts';
 
 /** The functions that were found to be real, so that the usual check is three comparisons. */
-let real: readonly unknown[] = [];
+let knownRealTimers: readonly unknown[] = [];
 
 /** See `Timers.checkForStall`. */
 export function checkForStall(): Promise<boolean> | undefined {
   // oxlint-disable-next-line typescript/unbound-method
   const { nextTick } = process;
-  if (setTimeout === real[0] && setImmediate === real[1] && nextTick === real[2]) return undefined;
+  if (setTimeout === knownRealTimers[0] && setImmediate === knownRealTimers[1] && nextTick === knownRealTimers[2])
+    return undefined;
   const timers = [setTimeout, setImmediate, nextTick];
-  if (timers.some(mayBeFakeTimer)) return standStill(timers);
-  real = timers;
+  if (timers.some(mayBeFakeTimer)) return probeForStall(timers);
+  knownRealTimers = timers;
   return undefined;
 }
 
-function standStill(timers: readonly ((fire: () => void) => unknown)[]): Promise<boolean> {
+function probeForStall(timers: readonly ((fire: () => void) => unknown)[]): Promise<boolean> {
   const { port1: keepAlive } = new MessageChannel();
   keepAlive.on('message', () => undefined);
   const fired = Promise.all(timers.map((timer) => new Promise<void>((resolve) => timer(resolve))));

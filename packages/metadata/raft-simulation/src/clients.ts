@@ -15,9 +15,9 @@ interface WaitingRead {
 
 export class Clients {
   #count = 0;
-  /** By host and index: the term in which the host accepted the write. */
+  /** The unfinished writes by host and log index, each with the term in which the host accepted it. */
   readonly #writes = new Map<string, { term: number; operation: Operation }>();
-  /** By host and read id. */
+  /** The unfinished reads by host and read id. */
   readonly #reads = new Map<string, WaitingRead>();
   readonly #history: Linearizability;
   readonly #randomness: SeededRandomness;

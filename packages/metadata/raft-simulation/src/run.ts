@@ -23,7 +23,7 @@ export function run(seed: number, plant?: Plant, change: Partial<Swarm> = {}): R
       runClients(world);
       world.step(0.9, world.swarm.syncRate);
     }
-    agree(world);
+    healAndRequireAgreement(world);
     return { world, violation: undefined };
   } catch (thrown) {
     return { world, violation: thrown instanceof Error ? thrown.message : String(thrown) };
@@ -31,7 +31,7 @@ export function run(seed: number, plant?: Plant, change: Partial<Swarm> = {}): R
 }
 
 /** Ends all faults. Then a write must reach every member, and all members must have the same state. */
-function agree(world: World): void {
+function healAndRequireAgreement(world: World): void {
   const { network, hosts, clients } = world;
   network.heal();
   network.isCalm = true;

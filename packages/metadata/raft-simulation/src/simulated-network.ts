@@ -10,10 +10,11 @@ interface Flight {
 }
 
 export class SimulatedNetwork {
-  #flights: Flight[] = [];
+  #inFlight: Flight[] = [];
   #cuts = new Set<string>();
   readonly #randomness: SeededRandomness;
   readonly #swarm: Swarm;
+  /** If true, messages are neither lost nor duplicated, and arrive in the next step. Cuts still apply. */
   isCalm = false;
 
   constructor(randomness: SeededRandomness, swarm: Swarm) {
@@ -23,11 +24,11 @@ export class SimulatedNetwork {
 
   send(message: Message, now: number): void {
     if (this.#cuts.has(`${message.from} ${message.to}`)) return;
-    if (this.isCalm) return void this.#flights.push({ at: now + 1, message });
+    if (this.isCalm) return void this.#inFlight.push({ at: now + 1, message });
     const { lossRate, doubleRate, delayMax } = this.#swarm;
     if (this.#randomness.chance(lossRate)) return;
     const copies = this.#randomness.chance(doubleRate) ? 2 : 1;
-    for (let copy = 0; copy < copies; copy += 1) this.#flights.push({ at: now + 1 + this.#delay(delayMax), message });
+    for (let copy = 0; copy < copies; copy += 1) this.#inFlight.push({ at: now + 1 + this.#delay(delayMax), message });
   }
 
   /** Most messages are fast. A few are slow, so later ones overtake them. */
@@ -39,8 +40,8 @@ export class SimulatedNetwork {
 
   /** Returns the messages that are due now, for nodes that can receive. The others remain in flight. */
   take(now: number, canTake: (id: number) => boolean): readonly Message[] {
-    const due = this.#flights.filter(({ at, message }) => at <= now && canTake(message.to));
-    if (due.length > 0) this.#flights = this.#flights.filter((flight) => !due.includes(flight));
+    const due = this.#inFlight.filter(({ at, message }) => at <= now && canTake(message.to));
+    if (due.length > 0) this.#inFlight = this.#inFlight.filter((flight) => !due.includes(flight));
     return due.sort((one, other) => one.at - other.at).map(({ message }) => message);
   }
 

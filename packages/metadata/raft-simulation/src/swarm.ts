@@ -31,7 +31,7 @@ export interface Swarm {
   readonly wipes: boolean;
   /** The rate at which newly elected leaders crash. */
   readonly fallRate: number;
-  /** The choices from which each host draws one. */
+  /** Possible numbers of log entries to retain behind a snapshot. Each host draws one of them. */
   readonly retainedEntries: readonly number[];
   readonly appendBytesMax: number;
   readonly snapshotChunkBytes: number;

@@ -155,6 +155,7 @@ export class World {
     }
   }
 
+  /** Runs turns of the host until it has nothing more to do. */
   turns(host: Host): void {
     for (let turn = 0; turn < 100; turn += 1) {
       if (!this.input(host, () => host.turn())) return;
@@ -195,7 +196,7 @@ export class World {
       disks.set(id, disk);
       const options = {
         electionTicks,
-        // As the nodes have it.
+        // The same value as on real nodes.
         idleTicks: 1,
         preVote: preVote === 'all' || (preVote === 'some' && randomness.chance(0.5)),
         randomness: () => randomness.stream(`life ${randomness.uint32()}`),

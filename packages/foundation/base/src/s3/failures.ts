@@ -2,7 +2,7 @@
 import { systemCodeOf } from '../errors/explain-file-error.ts';
 import { isError, messageOf, OttlaError } from '../errors/ottla-error.ts';
 
-/** A repetition cannot succeed before somebody changes settings or rights. */
+/** Failures for which a retry cannot succeed until somebody changes settings or permissions. */
 export type S3Refusal =
   | 'noCredentials'
   | 'roleRefused'
@@ -35,7 +35,7 @@ export const s3Permissions: Readonly<Record<S3Action, string>> = {
   delete: 's3:DeleteObject',
 };
 
-/** They have the status 400 or 403, although the next attempt may succeed. */
+/** Errors that are worth a retry, although their status is 400 or 403. */
 const transientNames = new Set([
   'RequestTimeout',
   'IncompleteBody',
@@ -49,7 +49,7 @@ const transientNames = new Set([
 /** STS and KMS throttle with the status 400. */
 const throttlingName = /Throttl|^(SlowDown|RequestLimitExceeded|TooManyRequests)/;
 
-/** Its cause is no response of the bucket, so a 403 or 404 in it proves nothing about the bucket. */
+/** A failure to get credentials. It does not come from the bucket, so a 403 or 404 in it proves nothing about the bucket. */
 class S3CredentialsError extends OttlaError<S3FailureKind> {
   static override readonly ottlaName: string = 'S3CredentialsError';
 }
@@ -85,8 +85,8 @@ function credentialsFailureOf(error: unknown, environment: Environment): S3Failu
   if (status !== undefined) {
     // In these cases STS could not reach the identity provider, or the kubelet is about to renew the token.
     const isLate = /^(IDPCommunicationError|ExpiredToken)/.test(name) || reason.includes('retrieve verification key');
-    const mayPass = isLate || ['busy', 'transient'].includes(kindOfResponse(status, error));
-    return { kind: mayPass ? 'busy' : 'roleRefused', reason: `STS has issued no credentials (${name}: ${reason})` };
+    const isTemporary = isLate || ['busy', 'transient'].includes(kindOfResponse(status, error));
+    return { kind: isTemporary ? 'busy' : 'roleRefused', reason: `STS has issued no credentials (${name}: ${reason})` };
   }
   const hasAgent = ['FULL', 'RELATIVE'].some((form) => environment[`AWS_CONTAINER_CREDENTIALS_${form}_URI`]);
   // The SDK drops the response of the agent, and reports the failure of the next source that it tries. So a 503 resembles a 403.

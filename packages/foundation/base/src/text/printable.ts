@@ -1,8 +1,8 @@
 /** Text for terminals and logs. Clients choose their ids, so any message may contain any character. */
 
-/** They move the cursor, change colours, begin a line or reverse the direction of the text. */
+/** Characters that move the cursor, change colours, begin a line or reverse the direction of the text. */
 const controls = /[\u0000-\u001f\u007f-\u009f\u2028-\u202e\u2066-\u2069]/g;
-/** Those that `JSON.stringify` does not escape. */
+/** The control characters that `JSON.stringify` does not escape. */
 const controlsInJson = /[\u007f-\u009f\u2028-\u202e\u2066-\u2069]/g;
 
 /** One line in which control characters, also newlines, are visible: `\x1b`, `\x0a`, `\u202e`. */

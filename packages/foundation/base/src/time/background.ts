@@ -41,7 +41,7 @@ class Background {
   readonly #clock: BackgroundPorts['clock'];
   readonly #timers: Timers;
   readonly #waiting: (() => void)[] = [];
-  /** That of this turn. Jobs wait only while there is one. */
+  /** The slice of the current turn of the event loop. Jobs wait only while there is one. */
   #slice: Slice | undefined;
 
   constructor({ clock, timers }: BackgroundPorts) {
@@ -72,7 +72,7 @@ class Background {
     return slice;
   }
 
-  /** One job at a time, because the time of its step is known only after the promises that it settles. */
+  /** Resumes the waiting jobs one at a time, because the duration of a step is known only after its promise callbacks have run. */
   #resume(slice: Slice): void {
     if (this.#slice !== slice || this.#waiting.length === 0 || !this.#takeStep(slice)) return;
     this.#waiting.shift()?.();

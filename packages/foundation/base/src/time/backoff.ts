@@ -7,7 +7,7 @@ export type Jitter = readonly [number, number];
 /** Kafka's jitter for `retry.backoff.ms` (KIP-580). */
 export const clientJitter: Jitter = [0.8, 1.2];
 
-/** It only shortens a pause, because the times of a failover rely on `maxMs`. */
+/** The default jitter. It never lengthens a pause, because failover times rely on `maxMs` as an upper bound. */
 const nodeJitter: Jitter = [0.5, 1];
 
 export interface BackoffRule {

@@ -19,21 +19,21 @@ export interface AdoptedSocket {
 }
 
 /** The internal parts of Node that are used. */
-interface Inside {
+interface SocketInternals {
   _handle: { readonly useUserBuffer?: unknown; readonly reading?: boolean } | null;
 }
 
-const shared = new Uint8Array(readBufferBytes);
+const sharedBuffer = new Uint8Array(readBufferBytes);
 
 /**
  * Takes over the connection of an accepted socket. The socket must be paused, so that nothing was read from it.
  * Undefined if this version of Node does not allow it.
  */
 export function adoptSocket(accepted: net.Socket): AdoptedSocket | undefined {
-  const inside = accepted as unknown as Inside;
-  const handle = inside._handle;
+  const internals = accepted as unknown as SocketInternals;
+  const handle = internals._handle;
   if (handle === null || typeof handle.useUserBuffer !== 'function') return undefined;
-  inside._handle = null;
+  internals._handle = null;
   const options = { handle, allowHalfOpen: true, readable: true, writable: true };
   return readingInPlace((reads) => new net.Socket({ ...options, ...reads }));
 }
@@ -44,7 +44,7 @@ export function readingInPlace(create: (reads: { readonly onread: net.OnReadOpts
   const socket = create({
     onread: {
       buffer: (): Uint8Array =>
-        (survivesExceptions() ? undefined : sink.nextMemory?.()?.subarray(0, directReadBytesMax)) ?? shared,
+        (survivesExceptions() ? undefined : sink.nextMemory?.()?.subarray(0, directReadBytesMax)) ?? sharedBuffer,
       callback: (count: number, bytes: Uint8Array): boolean => {
         sink.data(bytes.subarray(0, count));
         return true;
@@ -53,8 +53,8 @@ export function readingInPlace(create: (reads: { readonly onread: net.OnReadOpts
   });
   return {
     socket,
-    start: (hears) => {
-      sink = hears;
+    start: (newSink) => {
+      sink = newSink;
       socket.resume();
     },
   };
@@ -65,22 +65,22 @@ export function readingInPlace(create: (reads: { readonly onread: net.OnReadOpts
  * starts reading, or undefined if this version of Node does not allow it.
  */
 export function readSecuredInPlace(socket: net.Socket): AdoptedSocket['start'] | undefined {
-  const inside = socket as unknown as Inside & Record<symbol, unknown>;
+  const internals = socket as unknown as SocketInternals & Record<symbol, unknown>;
   const symbols = Object.getOwnPropertySymbols(socket);
   const [buffer, callback] = ['kBuffer', 'kBufferCb'].map((name) =>
     symbols.find(({ description }) => description === name),
   );
-  const handle = inside._handle;
+  const handle = internals._handle;
   if (buffer === undefined || callback === undefined || typeof handle?.useUserBuffer !== 'function') return undefined;
   return (sink) => {
-    inside[buffer] = shared;
-    inside[callback] = (count: number): boolean => {
+    internals[buffer] = sharedBuffer;
+    internals[callback] = (count: number): boolean => {
       // After a pause, TLS still passes on the records that it has received. They wait in the stream, in their order.
-      if (socket.isPaused() || socket.readableLength > 0) return socket.push(shared.slice(0, count));
-      sink.data(shared.subarray(0, count));
+      if (socket.isPaused() || socket.readableLength > 0) return socket.push(sharedBuffer.slice(0, count));
+      sink.data(sharedBuffer.subarray(0, count));
       return true;
     };
-    (handle as { useUserBuffer(bytes: Uint8Array): void }).useUserBuffer(shared);
+    (handle as { useUserBuffer(bytes: Uint8Array): void }).useUserBuffer(sharedBuffer);
     socket.on('data', (chunk: Buffer) => sink.data(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.byteLength)));
   };
 }

@@ -17,35 +17,35 @@ interface Queued {
 }
 
 /** The internal part of Node that is used. */
-interface Inside {
+interface SocketInternals {
   readonly _handle: { readonly fd?: number } | null;
 }
 
 export class RangeSender {
   readonly #socket: Socket;
   readonly #isPlain: boolean;
-  readonly #emptied: () => void;
+  readonly #onEmpty: () => void;
   #queue: Queued[] = [];
-  #first = 0;
+  #headIndex = 0;
   /** Bytes of the first part that have left the queue. */
   #doneBytes = 0;
   #queuedBytes = 0;
   /** Writes of the socket and reads of a file that have not ended, and the wait for the next turn. */
-  #waits = 0;
+  #pendingWaits = 0;
   #isSending = false;
   /** The memory for copies. It is dropped when the queue is empty. */
-  #piece: Uint8Array | undefined;
+  #copyBuffer: Uint8Array | undefined;
 
   /** `isPlain` is false with TLS. `emptied` is called in a later turn, after the queue has become empty. */
   constructor(socket: Socket, isPlain: boolean, emptied: () => void) {
     this.#socket = socket;
     this.#isPlain = isPlain;
-    this.#emptied = emptied;
+    this.#onEmpty = emptied;
     socket.once('close', () => this.#drop());
   }
 
   get isEmpty(): boolean {
-    return this.#first === this.#queue.length;
+    return this.#headIndex === this.#queue.length;
   }
 
   /** Bytes that neither the socket nor the operating system has yet. */
@@ -83,13 +83,13 @@ export class RangeSender {
     if (this.#descriptor >= 0 && typeof calls !== 'string') calls.cork(this.#descriptor, isCorked);
   }
 
-  /** -1 with TLS, and after the socket was closed. */
+  /** The file descriptor of the socket. It is -1 with TLS, and after the socket was closed. */
   get #descriptor(): number {
-    return this.#isPlain ? ((this.#socket as unknown as Inside)._handle?.fd ?? -1) : -1;
+    return this.#isPlain ? ((this.#socket as unknown as SocketInternals)._handle?.fd ?? -1) : -1;
   }
 
   #next(): Queued | undefined {
-    return this.#waits > 0 || this.#socket.destroyed ? undefined : this.#queue[this.#first];
+    return this.#pendingWaits > 0 || this.#socket.destroyed ? undefined : this.#queue[this.#headIndex];
   }
 
   #sendRange(range: FileRange): void {
@@ -123,18 +123,19 @@ export class RangeSender {
   }
 
   #copyCached(range: FileRange, position: number, length: number): void {
-    const piece = this.#pieceOf(length);
+    const piece = this.#copyBufferOf(length);
     if (range.file.pages?.read(piece, position) === length) this.#write(piece, undefined);
     else this.#readAndWrite(range, position, length);
   }
 
-  #pieceOf(length: number): Uint8Array {
-    if (this.#piece === undefined || this.#piece.length < length) this.#piece = Buffer.allocUnsafeSlow(length);
-    return this.#piece.subarray(0, length);
+  #copyBufferOf(length: number): Uint8Array {
+    if (this.#copyBuffer === undefined || this.#copyBuffer.length < length)
+      this.#copyBuffer = Buffer.allocUnsafeSlow(length);
+    return this.#copyBuffer.subarray(0, length);
   }
 
   #readAndWrite(range: FileRange, position: number, length: number): void {
-    const piece = this.#pieceOf(length);
+    const piece = this.#copyBufferOf(length);
     const ended = this.#wait();
     range.file
       .read(piece, position)
@@ -162,28 +163,28 @@ export class RangeSender {
   #advance(bytes: number): void {
     this.#queuedBytes -= bytes;
     this.#doneBytes += bytes;
-    if (this.#doneBytes < (this.#queue[this.#first]?.part.byteLength ?? 0)) return;
+    if (this.#doneBytes < (this.#queue[this.#headIndex]?.part.byteLength ?? 0)) return;
     this.#doneBytes = 0;
-    this.#first += 1;
-    if (this.#first * 2 > this.#queue.length) {
-      this.#queue = this.#queue.slice(this.#first);
-      this.#first = 0;
+    this.#headIndex += 1;
+    if (this.#headIndex * 2 > this.#queue.length) {
+      this.#queue = this.#queue.slice(this.#headIndex);
+      this.#headIndex = 0;
     }
     if (!this.isEmpty) return;
-    this.#piece = undefined;
-    queueMicrotask(this.#emptied);
+    this.#copyBuffer = undefined;
+    queueMicrotask(this.#onEmpty);
   }
 
   /** Stops sending until the returned function is called. */
   #wait(): () => void {
-    this.#waits += 1;
+    this.#pendingWaits += 1;
     return () => {
-      this.#waits -= 1;
+      this.#pendingWaits -= 1;
       this.#send();
     };
   }
 
-  /** The size of the response was sent already, so nothing else can replace these bytes. */
+  /** Closes the connection. The size of the response was sent already, so an error cannot replace the missing bytes. */
   #fail(range: FileRange, reason: string): void {
     const { file } = range;
     // A read also fails if the file was closed after the connection.
@@ -192,9 +193,9 @@ export class RangeSender {
   }
 
   #drop(): void {
-    const dropped = this.#queue.slice(this.#first);
+    const dropped = this.#queue.slice(this.#headIndex);
     this.#queue = [];
-    this.#first = 0;
+    this.#headIndex = 0;
     this.#queuedBytes = 0;
     for (const { taken } of dropped) taken?.();
   }

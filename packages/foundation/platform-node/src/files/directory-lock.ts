@@ -56,7 +56,7 @@ async function hold(lock: KernelLock, directory: string, lockPath: string): Prom
   // The kernel's lock works without this file, so a full volume does not prevent a start.
   await fs.writeFile(holderFileIn(lockPath), JSON.stringify(holder)).catch(() => undefined);
   // Not by the real path: if a link is changed, the holder's own paths lead elsewhere too.
-  const isLost = await lossCheckOf(`${directory}/lock`);
+  const isLost = await createLossCheck(`${directory}/lock`);
   const release = async (): Promise<void> => {
     // A volume that has failed or become read-only keeps the file. The next holder overwrites it.
     if (!(await isLost())) await fs.rm(holderFileIn(lockPath), { force: true }).catch(() => undefined);
@@ -78,7 +78,7 @@ async function hold(lock: KernelLock, directory: string, lockPath: string): Prom
   return { isLost, markStopping, release: () => (released ??= release()) };
 }
 
-async function lossCheckOf(lockPath: string): Promise<() => Promise<boolean>> {
+async function createLossCheck(lockPath: string): Promise<() => Promise<boolean>> {
   const original = await fingerprintOf(lockPath);
   let confirmedVersion: string | undefined;
   return async () => {
@@ -106,7 +106,7 @@ async function fingerprintOf(lockPath: string): Promise<string | undefined> {
   return parts.includes(undefined) ? undefined : parts.join();
 }
 
-/** No other file gets the same result while this one is open. */
+/** Identifies a file by its device and inode. No other file gets the same result while this one is open. */
 async function inodeOf(path: string): Promise<string> {
   return inodeText(await fs.stat(path, { bigint: true }));
 }
@@ -115,7 +115,7 @@ function inodeText({ dev, ino }: BigIntStats): string {
   return `${dev}:${ino}`;
 }
 
-/** False also if the holder's descriptors are not visible: in another container, for another user, or without /proc. */
+/** Whether the named holder has the lock file open for writing. Also false if it is hidden: another container or user, or no /proc. */
 async function isOpenInHolder(lockPath: string): Promise<boolean> {
   const holder = await holderOf(lockPath);
   if (holder === undefined) return false;

@@ -42,7 +42,7 @@ export class FileScheduler {
   };
   /** The queues with waiting calls. The one that was served last is at the end. */
   readonly #rotation = new Set<CallQueue>();
-  /** Without the calls that count as hung. */
+  /** The running calls, except those that count as hung. */
   readonly #running = new Set<RunningCall>();
   #reservedUntilMs = Number.NEGATIVE_INFINITY;
   /** How long the recent turns of the event loop took while calls were waiting. */

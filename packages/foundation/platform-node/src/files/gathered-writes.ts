@@ -22,9 +22,10 @@ export interface GatheredWrite extends ListedWrite {
 
 export class GatheredWrites {
   readonly #createList: () => WriteList | undefined;
-  readonly #idle: WriteList[] = [];
-  #lists = 0;
+  readonly #idleLists: WriteList[] = [];
+  #listCount = 0;
   #listsMax = writeListsMax;
+  /** How many more writes that could be gathered must occur before the first list is created. */
   #writesUntilLists: number;
   #waiting: GatheredWrite[] = [];
   #isScheduled = false;
@@ -49,15 +50,16 @@ export class GatheredWrites {
   readonly #start = (): void => {
     this.#isScheduled = false;
     while (this.#isWorthList() && this.#writesUntilLists <= 0) {
-      const list = this.#idle.pop() ?? this.#newList();
+      const list = this.#idleLists.pop() ?? this.#newList();
       if (list !== undefined) this.#run(list, this.#takeWaiting());
-      else if (this.#lists > 0) return;
+      else if (this.#listCount > 0) return;
       else break;
     }
-    const left = this.#waiting;
-    if (this.#isWorthList()) this.#writesUntilLists -= left.length;
+    const ungathered = this.#waiting;
+    if (this.#isWorthList()) this.#writesUntilLists -= ungathered.length;
     this.#waiting = [];
-    for (const write of left) write.ended(0);
+    // With a count of 0, each caller writes all of its bytes itself.
+    for (const write of ungathered) write.ended(0);
   };
 
   #isWorthList(): boolean {
@@ -65,10 +67,10 @@ export class GatheredWrites {
   }
 
   #newList(): WriteList | undefined {
-    if (this.#lists === this.#listsMax) return undefined;
+    if (this.#listCount === this.#listsMax) return undefined;
     const list = this.#createList();
-    if (list === undefined) this.#listsMax = this.#lists;
-    else this.#lists += 1;
+    if (list === undefined) this.#listsMax = this.#listCount;
+    else this.#listCount += 1;
     return list;
   }
 
@@ -85,7 +87,7 @@ export class GatheredWrites {
 
   #run(list: WriteList, writes: readonly GatheredWrite[]): void {
     list.run(writes, (counts) => {
-      this.#idle.push(list);
+      this.#idleLists.push(list);
       this.#start();
       for (let index = 0; index < writes.length; index += 1) writes[index]?.ended(counts[index] ?? 0);
     });

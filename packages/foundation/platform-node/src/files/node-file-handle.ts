@@ -11,7 +11,7 @@ import { NodeFilePages } from './node-file-pages.ts';
 import type { SystemCalls } from './system-calls.ts';
 import { readFully, without, writeFully } from './transfer.ts';
 
-/** Errors of a list that reveal nothing about the file. Others count, because a file system may report them only once. */
+/** Errors of a `WriteList` that reveal nothing about the file. Others count, because a file system may report them only once. */
 const listErrors: ReadonlySet<string> = new Set(['EAGAIN', 'EINTR', 'EINVAL', 'ENOTSUP']);
 
 /** How a file is written. */

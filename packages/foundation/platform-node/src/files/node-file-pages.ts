@@ -16,7 +16,7 @@ const fileSystems: ReadonlyMap<number, { readonly name: string; readonly readsWa
 ]);
 
 /** The running writes and truncations of this process that reads would wait for, by the number of the file. */
-const changes = new Map<number, number>();
+const runningChanges = new Map<number, number>();
 
 /** A mapping starts at a multiple of this and is twice as long. It takes addresses, but no memory. */
 const mappedStepBytes = 16 * 1024 * 1024;
@@ -32,19 +32,19 @@ export async function whyNoPages(directory: string): Promise<string | undefined>
 
 export class NodeFilePages implements FilePages {
   readonly #calls: LinuxCalls;
-  /** The key in `changes`, if reads wait for writes. */
-  readonly #lockedFile: number | undefined;
+  /** The key in `runningChanges`, if reads wait for writes. */
+  readonly #changeKey: number | undefined;
   /** Undefined when the file is closed, because the next opened file gets the same number. */
   #descriptor: number | undefined;
-  /** The mapping through which the system reports which pages it has, or -1. To make one costs more than the question, so it is kept. */
-  #address = -1;
+  /** The mapping through which the system reports the cached pages, or -1. It is kept, because mapping costs more than the query. */
+  #mappedAddress = -1;
   #mappedStart = 0;
 
   constructor(calls: LinuxCalls, descriptor: number) {
     this.#calls = calls;
     this.#descriptor = descriptor;
     const waits = fileSystems.get(calls.fileSystemOf(descriptor))?.readsWaitForWrites ?? true;
-    this.#lockedFile = waits ? calls.version(descriptor)?.file : undefined;
+    this.#changeKey = waits ? calls.version(descriptor)?.file : undefined;
     calls.keepAccessTime(descriptor);
   }
 
@@ -53,15 +53,16 @@ export class NodeFilePages implements FilePages {
   }
 
   cachedBytes(position: number, length: number): number {
-    if (this.#descriptor === undefined || (this.#lockedFile !== undefined && changes.has(this.#lockedFile))) return 0;
+    if (this.#descriptor === undefined || (this.#changeKey !== undefined && runningChanges.has(this.#changeKey)))
+      return 0;
     const start = position - (position % mappedStepBytes);
-    if (start !== this.#mappedStart || this.#address === -1) {
+    if (start !== this.#mappedStart || this.#mappedAddress === -1) {
       this.#unmap();
       this.#mappedStart = start;
-      this.#address = this.#calls.map(this.#descriptor, start, 2 * mappedStepBytes);
-      if (this.#address === -1) return 0;
+      this.#mappedAddress = this.#calls.map(this.#descriptor, start, 2 * mappedStepBytes);
+      if (this.#mappedAddress === -1) return 0;
     }
-    return this.#calls.cachedBytes(this.#address + position - start, Math.min(length, mappedStepBytes));
+    return this.#calls.cachedBytes(this.#mappedAddress + position - start, Math.min(length, mappedStepBytes));
   }
 
   read(target: Uint8Array, position: number): number {
@@ -80,13 +81,13 @@ export class NodeFilePages implements FilePages {
 
   /** A write or truncation of this file has begun. */
   changing(change: Promise<void>): Promise<void> {
-    const file = this.#lockedFile;
+    const file = this.#changeKey;
     if (file === undefined) return change;
-    changes.set(file, (changes.get(file) ?? 0) + 1);
+    runningChanges.set(file, (runningChanges.get(file) ?? 0) + 1);
     return change.finally(() => {
-      const left = (changes.get(file) ?? 1) - 1;
-      if (left === 0) changes.delete(file);
-      else changes.set(file, left);
+      const left = (runningChanges.get(file) ?? 1) - 1;
+      if (left === 0) runningChanges.delete(file);
+      else runningChanges.set(file, left);
     });
   }
 
@@ -96,7 +97,7 @@ export class NodeFilePages implements FilePages {
   }
 
   #unmap(): void {
-    if (this.#address !== -1) this.#calls.unmap(this.#address, 2 * mappedStepBytes);
-    this.#address = -1;
+    if (this.#mappedAddress !== -1) this.#calls.unmap(this.#mappedAddress, 2 * mappedStepBytes);
+    this.#mappedAddress = -1;
   }
 }

@@ -56,10 +56,10 @@ export class LineWriter {
   #waiting: string[] = [];
   #waitingBytes = 0;
   /** The rest of a partial write. */
-  #rest: Piece | undefined;
+  #unfinishedPiece: Piece | undefined;
   /** The system is writing a piece, so no other write may start. */
-  #isUnderWay = false;
-  #wake: NodeJS.Immediate | NodeJS.Timeout | undefined;
+  #isWriting = false;
+  #scheduledWrite: NodeJS.Immediate | NodeJS.Timeout | undefined;
   #dropped = 0;
   /** The last written bytes end inside a line. */
   #isTorn = false;
@@ -80,7 +80,7 @@ export class LineWriter {
     this.#waiting.push(line);
     this.#waitingBytes += line.length;
     unwritten.add(this);
-    if (!this.#isUnderWay) this.#wake ??= setImmediate(() => this.#writeNext());
+    if (!this.#isWriting) this.#scheduledWrite ??= setImmediate(() => this.#writeNext());
   }
 
   /**
@@ -95,7 +95,7 @@ export class LineWriter {
       } catch (error) {
         if (!isBusy(error) || performance.now() >= endMs) this.#failed(piece);
         else {
-          this.#rest = piece;
+          this.#unfinishedPiece = piece;
           pause(logRetryMs);
         }
       }
@@ -103,15 +103,15 @@ export class LineWriter {
   }
 
   #writeNext(): void {
-    this.#wake = undefined;
+    this.#scheduledWrite = undefined;
     const piece = this.#takePiece();
     if (piece === undefined) return;
-    this.#isUnderWay = true;
+    this.#isWriting = true;
     this.#calls.write(this.#options.descriptor, piece.bytes.subarray(piece.written), (error, written) => {
-      this.#isUnderWay = false;
+      this.#isWriting = false;
       if (isBusy(error)) {
-        this.#rest = piece;
-        this.#wake = setTimeout(() => this.#writeNext(), logRetryMs).unref();
+        this.#unfinishedPiece = piece;
+        this.#scheduledWrite = setTimeout(() => this.#writeNext(), logRetryMs).unref();
         return;
       }
       if (error === null) this.#wrote(piece, written);
@@ -122,8 +122,8 @@ export class LineWriter {
 
   /** The next piece to write: the rest of the last one, or waiting lines. */
   #takePiece(): Piece | undefined {
-    const rest = this.#rest;
-    this.#rest = undefined;
+    const rest = this.#unfinishedPiece;
+    this.#unfinishedPiece = undefined;
     if (rest !== undefined) return rest;
     if (this.#waiting.length === 0) {
       unwritten.delete(this);
@@ -149,7 +149,7 @@ export class LineWriter {
   #wrote(piece: Piece, written: number): void {
     piece.written += written;
     this.#isTorn = piece.bytes[piece.written - 1] !== newline;
-    if (piece.written < piece.bytes.length) this.#rest = piece;
+    if (piece.written < piece.bytes.length) this.#unfinishedPiece = piece;
   }
 
   /** The piece cannot be written any further. A partly written line counts as dropped. */

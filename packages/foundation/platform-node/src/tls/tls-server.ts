@@ -90,14 +90,14 @@ class Acceptor {
   #accept(socket: Socket): void {
     if (this.#pending.size >= tlsHandshakesMax)
       this.#dropOldest(`more than ${tlsHandshakesMax} handshakes are unfinished`);
-    const late = (): void => {
+    const onTimeout = (): void => {
       if (socket.bytesRead > 0) this.#warn(remoteOf(socket), `the handshake took more than ${tlsHandshakeMsMax} ms`);
       this.#drop(socket);
     };
-    this.#pending.set(socket, setTimeout(late, tlsHandshakeMsMax).unref());
+    this.#pending.set(socket, setTimeout(onTimeout, tlsHandshakeMsMax).unref());
     // Reading the address caches it, so the log has it after a reset.
     remoteOf(socket);
-    socket.on('error', () => socket.destroy()).once('close', () => this.#settle(socket));
+    socket.on('error', () => socket.destroy()).once('close', () => this.#removePending(socket));
     socket.once('readable', () => {
       const first = socket.read() as Buffer | null;
       if (first === null) {
@@ -107,7 +107,7 @@ class Acceptor {
       socket.unshift(first);
       // The stream leaves its `readable` mode in the next tick.
       if (first[0] !== handshakeRecord) {
-        process.nextTick(() => this.#plain(socket));
+        process.nextTick(() => this.#acceptPlaintext(socket));
         return;
       }
       // A client that refuses the certificate only ends its direction, and the handshake must fail then.
@@ -116,9 +116,9 @@ class Acceptor {
     });
   }
 
-  #plain(socket: Secured): void {
+  #acceptPlaintext(socket: Secured): void {
     const { allowsPlaintext, port } = this.#options;
-    if (!this.#settle(socket)) return;
+    if (!this.#removePending(socket)) return;
     if (allowsPlaintext) socket[securityKey] = { protocol: 'PLAINTEXT' };
     // The HTTP port serves probes in plain text, and reports the other requests itself.
     else if (port !== 'http') {
@@ -146,19 +146,19 @@ class Acceptor {
     // certificate, and all tests of TLS fail.
     const options = { ...loaded.options, ciphers, honorCipherOrder: true, sessionIdContext: 'ottla' };
     Object.assign(server, { _sharedCreds: createSecureContext(options) });
-    server.on('secureConnection', (socket) => this.#secured(socket, loaded));
-    server.on('tlsClientError', (error, socket) => this.#failed(socket, loaded, error));
+    server.on('secureConnection', (socket) => this.#onHandshakeDone(socket, loaded));
+    server.on('tlsClientError', (error, socket) => this.#onHandshakeFailed(socket, loaded, error));
     this.#handshakes = { loaded, server };
     return server;
   }
 
-  #secured(socket: TLSSocket & Secured, loaded: LoadedTls): void {
+  #onHandshakeDone(socket: TLSSocket & Secured, loaded: LoadedTls): void {
     const { protocol, identify, clientAuth, port } = this.#options;
     socket.on('error', () => socket.destroy());
     socket.disableRenegotiation();
     const certificate = socket.getPeerX509Certificate();
     if (certificate === undefined ? clientAuth === 'required' : !socket.authorized) {
-      this.#failed(socket, loaded, new Error('the client has no valid certificate'));
+      this.#onHandshakeFailed(socket, loaded, new Error('the client has no valid certificate'));
       return;
     }
     if (certificate === undefined) socket[securityKey] = { protocol };
@@ -173,20 +173,20 @@ class Acceptor {
     }
     socket.allowHalfOpen = port === 'kafka' || port === 'http';
     if (port === 'grpc' || port === 'peer') closeAfterFailedWrite(socket);
-    this.#settle(rawOf(socket));
+    this.#removePending(rawOf(socket));
     this.#serve(socket);
   }
 
-  #failed(socket: TLSSocket, { certificate: own }: LoadedTls, error: Error): void {
+  #onHandshakeFailed(socket: TLSSocket, { certificate: own }: LoadedTls, error: Error): void {
     const { authorizationError, servername } = socket as { authorizationError: unknown; servername?: unknown };
     const refusal = typeof authorizationError === 'string' ? authorizationError : undefined;
-    const asked = typeof servername === 'string' && servername !== '' ? servername : undefined;
+    const requestedName = typeof servername === 'string' && servername !== '' ? servername : undefined;
     const raw = rawOf(socket);
     // A node closes its connection when a call reaches its deadline, as it often does while the other node starts. If it has rejected our
     // certificate instead, its own log has the exact cause.
     const isAbandoned = this.#options.port === 'peer' && refusal === undefined && systemCodeOf(error) === 'ECONNRESET';
     if (!this.#dropped.has(raw) && !isAbandoned)
-      this.#warn(remoteOf(raw), serverFault({ error, refusal, servername: asked, own }));
+      this.#warn(remoteOf(raw), serverFault({ error, refusal, servername: requestedName, own }));
     socket.destroy();
   }
 
@@ -198,13 +198,13 @@ class Acceptor {
   }
 
   #drop(socket: Socket): void {
-    this.#settle(socket);
+    this.#removePending(socket);
     this.#dropped.add(socket);
     socket.destroy();
   }
 
   /** Returns whether the socket was pending. */
-  #settle(socket: Socket): boolean {
+  #removePending(socket: Socket): boolean {
     clearTimeout(this.#pending.get(socket));
     return this.#pending.delete(socket);
   }

@@ -37,7 +37,7 @@ export class LossyRpc {
   readonly #network: RpcNetwork;
   readonly #timers: Timers | undefined;
   /** How often all connections were killed. Connections with a lower number are dead. */
-  #closures = 0;
+  #killCount = 0;
 
   /** Delays require timers. */
   constructor(network: RpcNetwork, timers?: Timers) {
@@ -55,10 +55,10 @@ export class LossyRpc {
 
   /** Kills all current connections without telling either side: their messages are lost. New connections work. */
   killConnections(): void {
-    this.#closures += 1;
+    this.#killCount += 1;
   }
 
-  #later(from: string, to: string, write: () => boolean): boolean {
+  #writeAfterDelay(from: string, to: string, write: () => boolean): boolean {
     const delayMs = this.delayMs(from, to);
     if (delayMs === 0 || this.#timers === undefined) return write();
     this.#timers.after(delayMs, write);
@@ -69,7 +69,7 @@ export class LossyRpc {
    * Waits until the deadline, or until the channel considers the server lost. The caller does not know whether the
    * request or the response was lost.
    */
-  #lost(path: string, deadlineMs: number | undefined, silenceMsMax = Infinity): Promise<never> {
+  #failAsLost(path: string, deadlineMs: number | undefined, silenceMsMax = Infinity): Promise<never> {
     const timers = this.#timers;
     assert(
       timers !== undefined && deadlineMs !== undefined,
@@ -88,7 +88,7 @@ export class LossyRpc {
    * Ends a stream whose connection has transferred nothing for too long, as keep-alive pings would. Returns a function
    * that stops this check.
    */
-  #listen(
+  #watchSilence(
     { isCut, isResponseCut }: Wire,
     silenceMsMax: number | undefined,
     silent: (error: RpcError) => void,
@@ -106,49 +106,49 @@ export class LossyRpc {
     return () => timer.cancel();
   }
 
-  async #travel(from: string, to: string): Promise<void> {
+  async #waitForDelay(from: string, to: string): Promise<void> {
     const delayMs = this.delayMs(from, to);
     const timers = this.#timers;
     if (delayMs > 0 && timers !== undefined) await new Promise<void>((resolve) => void timers.after(delayMs, resolve));
   }
 
   #lossy(channel: RpcChannel, from: string, { host: to, silenceMsMax }: RpcChannelOptions): RpcChannel {
-    const openedAfter = this.#closures;
-    const isDead = (): boolean => openedAfter < this.#closures;
+    const openedAfter = this.#killCount;
+    const isDead = (): boolean => openedAfter < this.#killCount;
     const wire = ({ path }: RpcMethod<never, never>): Wire => ({
       isCut: () => this.isCut(from, to) || isDead(),
       isResponseCut: () => this.isCut(to, from) || isDead(),
       isWhole: () => this.leavesNothingOut,
-      later: (write) => this.#later(from, to, write),
+      later: (write) => this.#writeAfterDelay(from, to, write),
       written: () => void this.written.set(path, (this.written.get(path) ?? 0) + 1),
     });
     return {
       unary: async (method, request, options) => {
         const { isCut, isResponseCut, written } = wire(method as RpcMethod<never, never>);
-        const lost = (): Promise<never> => this.#lost(method.path, options?.deadlineMs, silenceMsMax);
+        const lost = (): Promise<never> => this.#failAsLost(method.path, options?.deadlineMs, silenceMsMax);
         written();
         if (isCut()) return await lost();
-        await this.#travel(from, to);
+        await this.#waitForDelay(from, to);
         const response = await channel.unary(method, request, options);
-        await this.#travel(to, from);
+        await this.#waitForDelay(to, from);
         return isResponseCut() ? await lost() : response;
       },
       close: () => channel.close(),
       open: (method, handler, options) => {
-        const on = wire(method as RpcMethod<never, never>);
-        const letBe = this.#listen(on, silenceMsMax, (error) => {
+        const streamWire = wire(method as RpcMethod<never, never>);
+        const stopSilenceWatch = this.#watchSilence(streamWire, silenceMsMax, (error) => {
           stream.abort(error);
           handler.failed(error);
         });
-        const stream = channel.open(method, lossyResponses(handler, on, letBe), options);
-        return lossyStream(stream, on, letBe);
+        const stream = channel.open(method, lossyResponses(handler, streamWire, stopSilenceWatch), options);
+        return lossyStream(stream, streamWire, stopSilenceWatch);
       },
     };
   }
 }
 
 /** The writer to a stream that is cut off or slow does not notice it. */
-function lossyStream<Message>(stream: RpcStream<Message>, wire: Wire, over: () => void): RpcStream<Message> {
+function lossyStream<Message>(stream: RpcStream<Message>, wire: Wire, onEnd: () => void): RpcStream<Message> {
   let hasLost = false;
   return {
     write: (message, released) => {
@@ -161,7 +161,7 @@ function lossyStream<Message>(stream: RpcStream<Message>, wire: Wire, over: () =
     resume: () => stream.resume(),
     end: () => stream.end(),
     abort: (error) => {
-      over();
+      onEnd();
       stream.abort(error);
     },
   };
@@ -170,7 +170,7 @@ function lossyStream<Message>(stream: RpcStream<Message>, wire: Wire, over: () =
 function lossyResponses<Message>(
   handler: RpcStreamHandler<Message>,
   wire: Wire,
-  over: () => void,
+  onEnd: () => void,
 ): RpcStreamHandler<Message> {
   let hasLost = false;
   return {
@@ -181,12 +181,12 @@ function lossyResponses<Message>(
     },
     drained: () => handler.drained(),
     ended: () => {
-      over();
+      onEnd();
       if (hasLost || wire.isResponseCut()) handler.failed(new RpcError('unavailable', 'the connection was lost'));
       else handler.ended();
     },
     failed: (error) => {
-      over();
+      onEnd();
       handler.failed(error);
     },
   };

@@ -54,10 +54,10 @@ export class RpcLinks {
   readonly #listeners = new Map<Life, Set<RpcListener>>();
   readonly #channels = new Map<Life, Set<RpcChannel>>();
   /** The time of the last delivery in each direction. */
-  readonly #lastMs = new Map<string, number>();
+  readonly #lastDeliveryMs = new Map<string, number>();
   /** Events that a stalled direction holds back. */
-  readonly #held = new Map<string, (() => void)[]>();
-  #heals = 0;
+  readonly #heldEvents = new Map<string, (() => void)[]>();
+  #healCount = 0;
 
   constructor(options: RpcLinksOptions) {
     this.#options = options;
@@ -67,7 +67,7 @@ export class RpcLinks {
   of(host: string, life: Life, rpc: RpcNetwork = this.#options.rpc): RpcNetwork {
     return {
       listen: async (options, registrations) => {
-        const served = registrations.map((registration) => this.#served(registration, host, life));
+        const served = registrations.map((registration) => this.#linkedRegistration(registration, host, life));
         const listener = this.#listener(life, await rpc.listen(options, served));
         if (life.ended) await listener.close(0);
         return listener;
@@ -103,9 +103,9 @@ export class RpcLinks {
 
   /** All directions are free again. */
   heal(): void {
-    this.#heals += 1;
-    const held = [...this.#held];
-    this.#held.clear();
+    this.#healCount += 1;
+    const held = [...this.#heldEvents];
+    this.#heldEvents.clear();
     for (const [link, events] of held) {
       const [from = '', to = ''] = link.split(' ');
       for (const event of events) this.send(from, to, event);
@@ -117,17 +117,17 @@ export class RpcLinks {
     const { faults, timers, nowMs, delayMs } = this.#options;
     const link = `${from} ${to}`;
     if (faults.isStalled(from, to)) {
-      const events = this.#held.get(link) ?? [];
+      const events = this.#heldEvents.get(link) ?? [];
       events.push(event);
-      this.#held.set(link, events);
+      this.#heldEvents.set(link, events);
       return;
     }
     if (delayMs === undefined) {
       event();
       return;
     }
-    const atMs = Math.max(nowMs() + delayMs(from, to), this.#lastMs.get(link) ?? 0);
-    this.#lastMs.set(link, atMs);
+    const atMs = Math.max(nowMs() + delayMs(from, to), this.#lastDeliveryMs.get(link) ?? 0);
+    this.#lastDeliveryMs.set(link, atMs);
     timers.after(atMs - nowMs(), event);
   }
 
@@ -147,7 +147,7 @@ export class RpcLinks {
     return own;
   }
 
-  #served(registration: RpcRegistration, to: string, life: Life): RpcRegistration {
+  #linkedRegistration(registration: RpcRegistration, to: string, life: Life): RpcRegistration {
     return {
       ...registration,
       handler: (stream, call) => {
@@ -207,14 +207,14 @@ export class RpcLinks {
     const { from, to, silenceMsMax } = call.route;
     const isSilent = (): boolean => faults.isStalled(from, to) || faults.isStalled(to, from);
     if (!isSilent()) return;
-    const heals = this.#heals;
+    const heals = this.#healCount;
     timers.after(silenceMsMax, () => {
-      if (heals === this.#heals) call.break(`${to} was silent for ${silenceMsMax} ms`);
+      if (heals === this.#healCount) call.break(`${to} was silent for ${silenceMsMax} ms`);
     });
   }
 }
 
-/** A stream to a host without a way. Nothing arrives there. `failure` reports it to the client. */
+/** A stream to an unreachable host. It discards all writes. `failure` is the timer that reports the error to the client. */
 function unconnected<Message>(failure: Timer): RpcStream<Message> {
   const ignore = (): void => undefined;
   return {

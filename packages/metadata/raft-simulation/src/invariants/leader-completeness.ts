@@ -3,6 +3,7 @@ import { holds } from '../hosts/disk.ts';
 import { type Invariant, violated } from './invariant.ts';
 
 export function leaderCompleteness(): Invariant {
+  // By index. `entry` is the term of the entry, and `at` is the lowest term in which a node has applied it.
   const committed = new Map<number, { entry: number; at: number }>();
   return {
     name: 'leader-completeness',

@@ -6,7 +6,7 @@ import { entryText } from '../hosts/message-text.ts';
 import { type Invariant, violated } from './invariant.ts';
 
 export function logMatching(): Invariant {
-  const known = new Map<string, string>();
+  const entryTexts = new Map<string, string>();
   return {
     name: 'log-matching',
     took: (host, { write }) => {
@@ -19,12 +19,12 @@ export function logMatching(): Invariant {
         write.install === undefined && first.index - 1 >= start ? entries[first.index - 1 - start]?.term : undefined;
       if (first.index - 1 === base.index) previous = base.term;
       for (const entry of write.entries) {
-        const words = `${previous ?? '?'} ${entryText(entry)}`;
+        const text = `${previous ?? '?'} ${entryText(entry)}`;
         const entryId = `${entry.index} in term ${entry.term}`;
-        const other = known.get(entryId);
-        if (previous !== undefined && other !== undefined && other !== words)
-          violated('log-matching', `entry ${entryId} is "${other}" in one log and "${words}" in that of ${host.id}`);
-        if (previous !== undefined) known.set(entryId, words);
+        const other = entryTexts.get(entryId);
+        if (previous !== undefined && other !== undefined && other !== text)
+          violated('log-matching', `entry ${entryId} is "${other}" in one log and "${text}" in that of ${host.id}`);
+        if (previous !== undefined) entryTexts.set(entryId, text);
         previous = entry.term;
       }
     },

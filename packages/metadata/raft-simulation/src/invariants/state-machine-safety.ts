@@ -9,11 +9,11 @@ export function stateMachineSafety(): Invariant {
   const applied = new Map<number, string>();
   const states = new Map<number, string>();
   const highest = new Map<number, number>();
-  const compare = (map: Map<number, string>, index: number, words: string, id: number): void => {
+  const compare = (map: Map<number, string>, index: number, text: string, id: number): void => {
     const other = map.get(index);
-    if (other !== undefined && other !== words)
-      violated('state-machine-safety', `at ${index} node ${id} has "${words}", another had "${other}"`);
-    map.set(index, words);
+    if (other !== undefined && other !== text)
+      violated('state-machine-safety', `at ${index} node ${id} has "${text}", another had "${other}"`);
+    map.set(index, text);
   };
   return {
     name: 'state-machine-safety',
