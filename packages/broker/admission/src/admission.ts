@@ -21,7 +21,7 @@ export interface AdmissionOptions {
   readonly responseMemoryBytes: number;
   /** Bytes in the write queues of all logs. */
   readonly pendingWrites: PendingWrites;
-  /** The same above which producers pause. */
+  /** Producers pause while the write queues have more bytes than this. */
   readonly pendingWriteBytesMax: number;
   readonly quotas: ClientQuotasOptions;
   readonly authorizer: Authorizer;

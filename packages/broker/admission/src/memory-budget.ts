@@ -11,8 +11,8 @@
 export class MemoryBudget {
   readonly totalBytes: number;
   #usedBytes = 0;
-  readonly #line: { readonly bytes: number; readonly granted: () => void }[] = [];
-  readonly #reserveLine: { readonly bytes: number; readonly shareMax: number; readonly free: () => void }[] = [];
+  readonly #waiters: { readonly bytes: number; readonly granted: () => void }[] = [];
+  readonly #reserveWaiters: { readonly bytes: number; readonly shareMax: number; readonly free: () => void }[] = [];
   readonly #reserveBytes: number;
 
   constructor(totalBytes: number, reserveBytes = 0) {
@@ -29,12 +29,12 @@ export class MemoryBudget {
   }
 
   get waiting(): number {
-    return this.#line.length + this.#reserveLine.length;
+    return this.#waiters.length + this.#reserveWaiters.length;
   }
 
   /** Takes all of `bytes` or nothing. Requests in the queue have priority. */
   tryTake(bytes: number): boolean {
-    if (this.#line.length > 0 || !this.#fits(bytes)) return false;
+    if (this.#waiters.length > 0 || !this.#fits(bytes)) return false;
     this.#usedBytes += bytes;
     return true;
   }
@@ -86,10 +86,10 @@ export class MemoryBudget {
    */
   wait(bytes: number, granted: () => void): () => void {
     const waiter = { bytes, granted };
-    this.#line.push(waiter);
+    this.#waiters.push(waiter);
     return () => {
-      const index = this.#line.indexOf(waiter);
-      if (index >= 0) this.#line.splice(index, 1);
+      const index = this.#waiters.indexOf(waiter);
+      if (index >= 0) this.#waiters.splice(index, 1);
       this.#serve();
     };
   }
@@ -105,10 +105,10 @@ export class MemoryBudget {
    */
   waitReserved(bytes: number, shareMax: number, free: () => void): () => void {
     const waiter = { bytes, shareMax, free };
-    this.#reserveLine.push(waiter);
+    this.#reserveWaiters.push(waiter);
     return () => {
-      const index = this.#reserveLine.indexOf(waiter);
-      if (index >= 0) this.#reserveLine.splice(index, 1);
+      const index = this.#reserveWaiters.indexOf(waiter);
+      if (index >= 0) this.#reserveWaiters.splice(index, 1);
     };
   }
 
@@ -122,13 +122,13 @@ export class MemoryBudget {
   }
 
   #serve(): void {
-    for (let first = this.#reserveLine[0]; first !== undefined; first = this.#reserveLine[0]) {
+    for (let first = this.#reserveWaiters[0]; first !== undefined; first = this.#reserveWaiters[0]) {
       if (!this.hasReserved(first.bytes, first.shareMax)) break;
-      this.#reserveLine.shift();
+      this.#reserveWaiters.shift();
       first.free();
     }
-    for (let first = this.#line[0]; first !== undefined && this.#fits(first.bytes); first = this.#line[0]) {
-      this.#line.shift();
+    for (let first = this.#waiters[0]; first !== undefined && this.#fits(first.bytes); first = this.#waiters[0]) {
+      this.#waiters.shift();
       this.#usedBytes += first.bytes;
       first.granted();
     }

@@ -41,7 +41,7 @@ export function tokenProviderOf({ tokenProviders }: SourceSecurity, { token }: T
   );
 }
 
-/** Like Kafka, it does not normalize the password with SASLprep. */
+/** Logs in with SCRAM. Like Kafka, it does not normalize the password with SASLprep. */
 async function scram(ports: SourcePorts, connection: Connection, login: PasswordLogin): Promise<number> {
   const { hashing } = ports.security;
   const algorithm = login.mechanism === 'SCRAM-SHA-256' ? 'sha256' : 'sha512';
@@ -79,7 +79,7 @@ async function bearer(ports: SourcePorts, connection: Connection, login: TokenLo
   return lifetimeMs;
 }
 
-/** No token is kept, because a source may refuse one that is close to its end. */
+/** Asks the provider for a token at each login. None is cached, because a source may reject one that is about to expire. */
 async function freshToken(ports: SourcePorts, connection: Connection, login: TokenLogin): Promise<string> {
   const provider = tokenProviderOf(ports.security, login);
   let timer: Timer | undefined;
@@ -106,7 +106,7 @@ async function exchange(connection: Connection, message: string, secret: string)
   return { text: Buffer.from(authBytes).toString(), lifetimeMs: sessionLifetimeMs > 0 ? sessionLifetimeMs : Infinity };
 }
 
-/** A server may repeat what it has refused. */
+/** The error for a rejected login. The secret is hidden, because a server may echo it in its reason. */
 function refusal(connection: Connection, reason: string, secret: string): SourceError {
   const shown = quoted(reason.replaceAll(secret, '[hidden]'));
   return failed(connection, `it says "${shown}". Check the credentials, and their mechanism.`);

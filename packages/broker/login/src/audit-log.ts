@@ -21,7 +21,7 @@ export class AuditLog {
   readonly #repeats = new RecentMap<{ readonly loggedMs: number; count: number }>();
   /** The events of each kind in its current second, including the dropped ones. */
   readonly #counts = new Map<Kind, number>();
-  readonly #seconds = new Map<Kind, Timer>();
+  readonly #secondTimers = new Map<Kind, Timer>();
 
   constructor(platform: Pick<Platform, 'clock' | 'timers' | 'logger'>, isSecured: boolean) {
     this.#platform = platform;
@@ -29,7 +29,7 @@ export class AuditLog {
   }
 
   loggedIn({ host, listener }: Client, { name, mechanism }: Principal): void {
-    this.#merged('login', 'info', { user: name, remote: host, listener, mechanism });
+    this.#logUnlessRepeated('login', 'info', { user: name, remote: host, listener, mechanism });
   }
 
   /** `user` must be a known user. Any other name may be a password that was typed into the wrong field. */
@@ -37,7 +37,7 @@ export class AuditLog {
     { host, listener }: Client,
     failure: { mechanism?: string; user?: string | undefined; reason: string },
   ): void {
-    this.#merged('login_failed', 'warn', { remote: host, listener, ...failure });
+    this.#logUnlessRepeated('login_failed', 'warn', { remote: host, listener, ...failure });
   }
 
   /**
@@ -46,8 +46,9 @@ export class AuditLog {
    */
   loginMissing({ host, listener, clientId }: Client, reason: string): void {
     const fields = { remote: host, listener, reason };
-    if (listener === 'http' || clientId === connectRestClientId) this.#merged('login_required', 'info', fields);
-    else this.#merged('login_failed', 'warn', fields);
+    if (listener === 'http' || clientId === connectRestClientId)
+      this.#logUnlessRepeated('login_required', 'info', fields);
+    else this.#logUnlessRepeated('login_failed', 'warn', fields);
   }
 
   /**
@@ -59,7 +60,7 @@ export class AuditLog {
       caller.listener === 'http'
         ? operation.startsWith('describe')
         : caller.listener === 'grpc' && operation === 'describeConfigs' && ['topic', 'group'].includes(resource.kind);
-    this.#merged('refused', isRoutine ? 'info' : 'warn', {
+    this.#logUnlessRepeated('refused', isRoutine ? 'info' : 'warn', {
       ...who(caller),
       operation,
       resourceType: resource.kind,
@@ -78,8 +79,8 @@ export class AuditLog {
     for (const kind of this.#counts.keys()) this.#endSecond(kind);
   }
 
-  /** The next event that is logged has the number of repeats that were left out before it. */
-  #merged(kind: Kind, level: Level, facts: AuditFields): void {
+  /** Logs an event, unless an equal one was logged within `auditRepeatMs`. The next one that is logged counts those that were left out. */
+  #logUnlessRepeated(kind: Kind, level: Level, facts: AuditFields): void {
     const fields = shown(facts);
     const key = kind + JSON.stringify(fields);
     const nowMs = this.#platform.clock.monotonicMs();
@@ -99,7 +100,7 @@ export class AuditLog {
     const count = (this.#counts.get(kind) ?? 0) + 1;
     this.#counts.set(kind, count);
     if (count === 1)
-      this.#seconds.set(
+      this.#secondTimers.set(
         kind,
         this.#platform.timers.after(1000, () => this.#endSecond(kind)),
       );
@@ -109,7 +110,7 @@ export class AuditLog {
   #endSecond(kind: Kind): void {
     const count = (this.#counts.get(kind) ?? 0) - auditEventsPerSecondMax[kind];
     this.#counts.delete(kind);
-    this.#seconds.get(kind)?.cancel();
+    this.#secondTimers.get(kind)?.cancel();
     if (count > 0) this.#write('dropped', 'warn', { kind, count });
   }
 

@@ -59,9 +59,9 @@ export class Authenticator {
   readonly #parts: AuthenticatorParts;
   readonly #throttle: LoginThrottle;
   readonly #schemes: readonly string[];
-  /** By the digest of the header with the address, and with address and port. */
+  /** The accepted Authorization headers. Each has two keys: its digest with the client's address, and with address and port. */
   readonly #verified = new RecentMap<Verified>();
-  /** Calls that a client starts together share one check. */
+  /** The running checks of headers, so that calls which a client starts together share one. */
   readonly #checking = new Map<string, Promise<LoginResult>>();
   #digestKey: Uint8Array | undefined;
 

@@ -7,13 +7,13 @@ export type SaslMechanism = 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512' | 'OAUTH
 export interface Principal {
   readonly kind: 'anonymous' | 'user';
   readonly name: string;
-  /** Of a certificate whose subject version 0.3 spelled otherwise. ACLs, super users, quotas and sessions match either name. */
+  /** A certificate's subject as version 0.3 spelled it, if that differs. ACLs, super users, quotas and sessions match either name. */
   readonly formerName?: string | undefined;
-  /** From the user's token, with the prefix of its issuer. Undefined if no claim is configured for them. */
+  /** The groups in the user's token, with the prefix of its issuer. Undefined if no claim is configured for them. */
   readonly groups?: readonly string[] | undefined;
   /** How the user has logged in. Basic counts as PLAIN, and Bearer as OAUTHBEARER. */
   readonly mechanism?: SaslMechanism | 'certificate' | undefined;
-  /** Of a user with a password. A later user of the same name has another one. */
+  /** The id of a user with a password. A later user of the same name has another one. */
   readonly userId?: string | undefined;
   /** When the user's token expires, in milliseconds since the epoch. */
   readonly expiresAtMs?: number | undefined;

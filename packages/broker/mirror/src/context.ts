@@ -11,7 +11,7 @@ export interface MirrorContext extends MirroringParts, Omit<Platform, 'clock'> {
   readonly rules?: MirrorRules | undefined;
 }
 
-/** Begins the keys of a mirror's settings that belong to the connection. */
+/** The prefix of those settings of a mirror that describe the connection to its source. */
 const sourcePrefix = 'source.';
 
 /** The connection as a mirror stores it. */

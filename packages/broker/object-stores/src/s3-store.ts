@@ -103,7 +103,7 @@ export class S3Store implements ObjectStore {
     progressed?: () => void,
   ): Promise<void> {
     if (this.#options.hasConditionalWrites) return this.#write(key, parts, '*', { signal, progressed });
-    // This leaves the time between the two requests open to another writer.
+    // Not atomic: another writer may create the object between the two requests.
     const found = await this.get(key, { position: 0, length: 1 }, signal, progressed).catch((error: unknown) => {
       if (!(error instanceof ObjectStoreError) || error.code !== 'notFound') throw error;
     });
@@ -192,7 +192,10 @@ export class S3Store implements ObjectStore {
     });
   }
 
-  /** Unlike the rules themselves, this header needs no further permission. Directory buckets fill it with "NotImplemented". */
+  /**
+   * Notes the lifecycle rule that will delete an object, from its `x-amz-expiration` header. Unlike the rules themselves, the header needs
+   * no further permission. Directory buckets fill it with "NotImplemented".
+   */
   #noteExpiry(key: string, header: string | undefined): void {
     const rule = /rule-id="([^"]*)"/.exec(header ?? '')?.[1];
     if (rule !== undefined) this.expiry = { key, rule };
@@ -243,7 +246,7 @@ function crcOf(parts: readonly Uint8Array[], crc32c: Crc32c): string {
   return checksum.toString('base64');
 }
 
-/** With a length, each piece is copied at once. Pieces that are kept outlive the young generation, and cause full collections. */
+/** Reads a body. With a length, each piece is copied at once: kept pieces would outlive the young generation and cause full collections. */
 async function bytesOf(body: Readable, length: number | undefined, moved: () => void): Promise<Uint8Array> {
   body.on('data', moved);
   if (length === undefined) {

@@ -1,4 +1,4 @@
-/** Words that several services share. */
+/** Types and helpers that the requests of several services share. */
 import { ErrorCode, type LeaderEpoch, outcome, type ProtocolOutcome, type TopicId } from '@ottla/base';
 import type { TopicReference } from '@ottla/metadata-core';
 

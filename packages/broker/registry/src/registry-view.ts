@@ -63,16 +63,16 @@ export class RegistryView {
   }
 
   *versions(subject: string, filter: DeletedFilter): Steps<SubjectVersion> {
-    for (const entry of this.#described(subject, filter)) yield passes(entry, filter) ? entry : undefined;
+    for (const entry of this.#requireVersions(subject, filter)) yield passes(entry, filter) ? entry : undefined;
   }
 
   /** The schemas of a subject. */
   *newestFirst(subject: string, filter: DeletedFilter): Steps<RegisteredSchema> {
     this.require('read', subject);
-    const versions = this.#described(subject, filter);
+    const versions = this.#requireVersions(subject, filter);
     for (let index = versions.length - 1; index >= 0; index -= 1) {
       const entry = versions[index];
-      yield entry !== undefined && passes(entry, filter) ? this.#registered(subject, entry) : undefined;
+      yield entry !== undefined && passes(entry, filter) ? this.#withSchema(subject, entry) : undefined;
     }
   }
 
@@ -82,13 +82,13 @@ export class RegistryView {
     if (versions.length === 0) throw errorOf(subjectNotFound(subject));
     const found = version === latestVersion ? versions.at(-1) : versions.find((entry) => entry.version === version);
     if (found === undefined) throw errorOf(versionNotFound(subject, version));
-    return this.#registered(subject, found);
+    return this.#withSchema(subject, found);
   }
 
   /** The schemas of a subject, the oldest first. The caller of this method has checked the right. */
   history(subject: string, filter: DeletedFilter): RegisteredSchema[] {
     const { versions } = subjectOf(this.state, subject);
-    return versions.filter((entry) => passes(entry, filter)).map((entry) => this.#registered(subject, entry));
+    return versions.filter((entry) => passes(entry, filter)).map((entry) => this.#withSchema(subject, entry));
   }
 
   /** The versions of all readable subjects with this prefix. */
@@ -98,23 +98,23 @@ export class RegistryView {
       if (subject === undefined || !this.#may('read', subject)) continue;
       const { versions } = subjectOf(this.state, subject);
       for (const entry of latestOnly ? [versions.findLast((one) => passes(one, filter))] : versions)
-        yield entry !== undefined && passes(entry, filter) ? this.#registered(subject, entry) : undefined;
+        yield entry !== undefined && passes(entry, filter) ? this.#withSchema(subject, entry) : undefined;
     }
   }
 
   /** The schema with this id or GUID, as a version of `subject` if that has it, otherwise of any readable subject. */
   schema(idOrGuid: number | string, subject?: string): RegisteredSchema {
-    for (const { id } of this.#named(idOrGuid)) {
+    for (const { id } of this.#schemasFor(idOrGuid)) {
       const [use] = this.#uses(id);
       const [preferred] = subject === undefined ? [] : this.#uses(id, `${subject}\0`);
       const found = preferred ?? use;
-      if (found !== undefined) return this.#registered(found.subject, { ...found, id });
+      if (found !== undefined) return this.#withSchema(found.subject, { ...found, id });
     }
     throw schemaNotFound(idOrGuid);
   }
 
   idsOf(guid: string): number[] {
-    return this.#named(guid)
+    return this.#schemasFor(guid)
       .map(({ id }) => id)
       .filter((id) => this.#isVisible(id, 'with'));
   }
@@ -143,14 +143,14 @@ export class RegistryView {
   }
 
   /** All versions of a subject, which must have one that counts. */
-  #described(subject: string, filter: DeletedFilter): readonly SubjectVersion[] {
+  #requireVersions(subject: string, filter: DeletedFilter): readonly SubjectVersion[] {
     this.require('describe', subject);
     const { versions } = subjectOf(this.state, subject);
     if (!versions.some(({ deleted }) => !deleted || filter !== 'without')) throw errorOf(subjectNotFound(subject));
     return versions;
   }
 
-  #named(idOrGuid: number | string): StoredSchema[] {
+  #schemasFor(idOrGuid: number | string): StoredSchema[] {
     if (typeof idOrGuid === 'string') return schemasWith(this.state, 'guid', idOrGuid.toLowerCase());
     const schema = this.state.schemas.get(idOrGuid);
     return schema === undefined ? [] : [schema];
@@ -169,7 +169,7 @@ export class RegistryView {
     return this.#admission.permits(this.#caller, operation, { kind: 'subject', name });
   }
 
-  #registered(subject: string, { version, id, deleted }: SubjectVersion): RegisteredSchema {
+  #withSchema(subject: string, { version, id, deleted }: SubjectVersion): RegisteredSchema {
     const schema = this.state.schemas.get(id);
     if (schema === undefined) throw schemaNotFound(id);
     return { ...schema, subject, version, deleted };

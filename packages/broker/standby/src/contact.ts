@@ -1,4 +1,6 @@
-/** The sites tell each other their phase and their era. That alone closes a replaced primary, and ends a switch. */
+/**
+ * The sites tell each other their phase and their era. The era counts promotions. These reports close a replaced primary, and end a switch.
+ */
 import type { Site } from '@ottla/metadata-core';
 import type { SiteReport } from '@ottla/rpc';
 import { enterPhase, type StandbyContext } from './context.ts';
@@ -8,7 +10,7 @@ import type { OtherReport, SiteClient } from './site-client.ts';
 export class Contact {
   readonly #context: StandbyContext;
   readonly #client: SiteClient;
-  /** On a primary: the monotonic time of the standby's point, as far as this node has heard. */
+  /** On a primary: the monotonic time of the standby's recovery point, according to its last report. */
   #otherPointMs: number | undefined;
 
   constructor(context: StandbyContext, client: SiteClient) {

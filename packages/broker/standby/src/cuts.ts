@@ -1,4 +1,4 @@
-/** Converts between the cuts of a point, as messages have them, and its ranges in the metadata. */
+/** Converts the offset ranges of a recovery point between two forms: cuts, one per partition, in messages, and ranges in the metadata. */
 import type { TopicId } from '@ottla/base';
 import type { MetadataRecord, PointRanges, StandbyState } from '@ottla/metadata-core';
 import type { SiteCut } from '@ottla/rpc';
@@ -9,7 +9,7 @@ export function cutsByTopic(cuts: readonly SiteCut[]): Map<TopicId, SiteCut[]> {
   return grouped(cuts, ({ topicId }) => topicId as TopicId);
 }
 
-/** A partition that the point lacks has no record in it. */
+/** The cut of one partition, without leader or epochs (-1). It is empty if the point lacks that partition. */
 export function cutOf(topicId: TopicId, partition: number, ranges: PointRanges | undefined): SiteCut {
   const startOffset = ranges?.startOffsets[partition] ?? 0;
   const endOffset = ranges?.endOffsets[partition] ?? 0;

@@ -111,7 +111,7 @@ function* accessChanges(from: MetadataImage, to: MetadataImage): Generator<Metad
   }
 }
 
-/** The keys of a session end with it, and no session moves to the other site. */
+/** The changes of coordination keys. Keys that belong to a session are left out, because no session moves to the other site. */
 function* keyChanges(
   { coordination: from }: MetadataImage,
   { coordination: to }: MetadataImage,
@@ -126,7 +126,9 @@ function* keyChanges(
   if (revision > from.revision) yield { kind: 'revisionReached', revision };
 }
 
-/** A schema goes with its last version. So all deletions come first, and each added version brings its schema. */
+/**
+ * Deleting the last version that uses a schema deletes the schema. So all deletions come first, and each added version stores its schema.
+ */
 function* registryChanges(from: RegistryState, to: RegistryState): Generator<MetadataRecord> {
   const subjects = from.subjects
     .changesTo(to.subjects)

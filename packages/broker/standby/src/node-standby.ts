@@ -63,7 +63,7 @@ export class NodeStandby implements PairedNode {
       };
     });
     this.#unsubscribe = metadata.subscribe((_, image) => this.#follow(image));
-    // A site that returns after a disaster so takes no write at all. The coordinator reports a failure.
+    // Ask the other site first, so that a primary that was replaced while it was down accepts no write. The coordinator logs failures.
     const site = metadata.image().standby;
     if (site !== undefined && isPrimary(site)) await this.#contact.exchange(site).catch(() => undefined);
   }

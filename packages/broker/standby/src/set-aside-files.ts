@@ -1,10 +1,10 @@
-/** The files with what only this site had. `SiteVolumes` reports them until an operator removes them. */
+/** Saves what only this site had in files, before it is removed. `SiteVolumes` reports the files until an operator deletes them. */
 import { emptyImage, type MetadataImage, type Site } from '@ottla/metadata-core';
 import { writeWhole } from '@ottla/partitions';
 import type { StandbyContext } from './context.ts';
 import { changesBetween } from './followed-metadata.ts';
 
-/** An era may have several rewinds with the same offsets. The serial keeps their files apart, and stays the same if one is repeated. */
+/** The prefix of a rewind's file names. The point's serial tells several rewinds of one era apart, and stays the same for a retry. */
 export function rewindPrefix({ era, seen, point }: Site): string {
   return `era-${era}.rewind-${seen?.serial ?? point?.takenAtMs ?? 0}`;
 }
@@ -24,13 +24,13 @@ export async function writeSetAside(
   return path;
 }
 
-/** The next point replaces the keys, schemas and configs of this image. */
+/** Saves the keys, schemas and configs of this image, before the next recovery point replaces them. */
 export async function setMetadataAside(context: StandbyContext, prefix: string, image: MetadataImage): Promise<void> {
   const path = await writeSetAside(context, `${prefix}.metadata.jsonl`, linesOf(image));
   context.logger.warn('standby.metadata_set_aside', { path });
 }
 
-/** Passwords are left out. */
+/** One JSON line for each metadata record, except for credentials. */
 function* linesOf(image: MetadataImage): Generator<Uint8Array[]> {
   for (const record of changesBetween(emptyImage, image)) {
     if (record.kind === 'credentialSet') continue;

@@ -49,7 +49,7 @@ export function otherSiteOf(
 export class SiteClient {
   readonly #context: StandbyContext;
   readonly #channels = new Map<string, RpcChannel>();
-  readonly #pending = new Set<(error: RpcError) => void>();
+  readonly #longCallRejecters = new Set<(error: RpcError) => void>();
   #connection: Connection | undefined;
   /** The node for calls that any node serves. It stays until a call fails, because it knows the last point. */
   #preferred: NetworkAddress | undefined;
@@ -160,7 +160,7 @@ export class SiteClient {
       });
     this.#channels.set(name, channel);
     return new Promise((resolve, reject) => {
-      if (deadlineMs === siteCallMsMax) this.#pending.add(reject);
+      if (deadlineMs === siteCallMsMax) this.#longCallRejecters.add(reject);
       const failed = (error: unknown): void => {
         const isRefusal = error instanceof RpcError && error.code === 'failedPrecondition';
         if (!isRefusal && this.#preferred === address) this.#preferred = undefined;
@@ -173,11 +173,14 @@ export class SiteClient {
       };
       void call(channel, { deadlineMs, metadata: new Map([[pairSecretKey, secret], ...this.#lostPrimaryHeaders()]) })
         .then(resolve, failed)
-        .finally(() => this.#pending.delete(reject));
+        .finally(() => this.#longCallRejecters.delete(reject));
     });
   }
 
-  /** They can stop the node at the address. A promoted site sends none, because an empty cluster there is about to become its standby. */
+  /**
+   * Headers by which a standby stops a primary that has restarted empty. A promoted site sends none: an empty cluster may be its new
+   * standby.
+   */
   #lostPrimaryHeaders(): [string, string][] {
     const image = this.#context.metadata.image();
     const { phase = '', point } = image.standby ?? {};
@@ -192,7 +195,8 @@ export class SiteClient {
 
   /** Rejects the long calls in flight. A promotion must not wait for the timeout of a call to the lost site. */
   interrupt(): void {
-    for (const reject of this.#pending) reject(new RpcError('unavailable', 'The phase of the site has changed.'));
+    for (const reject of this.#longCallRejecters)
+      reject(new RpcError('unavailable', 'The phase of the site has changed.'));
   }
 
   disconnect(): void {

@@ -101,7 +101,7 @@ export class NodeStorage implements RemoteStorage {
     this.#restores = new TopicRestores(this.#context, findPartition);
     declareReadings(
       this.#context,
-      () => this.#described(),
+      () => this.#describePartitions(),
       () => this.#ownership.problem === undefined,
       () => this.#coordinator.damagedPartitions,
     );
@@ -213,8 +213,8 @@ export class NodeStorage implements RemoteStorage {
     const { clock } = this.#context;
     const { uploadIntervalMs, backupIntervalMs } = this.#currentConfig();
     const tickMs = Math.max(50, Math.min(500, uploadIntervalMs / 2, backupIntervalMs / 10));
-    const isQuiet = this.#ownership.problem === undefined;
-    const checkMs = isQuiet
+    const isHealthy = this.#ownership.problem === undefined;
+    const checkMs = isHealthy
       ? Math.min(ownerCheckMs, backupIntervalMs)
       : this.#ownership.status === 'unclaimed'
         ? 0
@@ -264,7 +264,7 @@ export class NodeStorage implements RemoteStorage {
       return Promise.resolve({
         ...this.#coordinator.problems,
         problem,
-        partitions: withPartitions ? this.#described() : [],
+        partitions: withPartitions ? this.#describePartitions() : [],
       });
     });
     server.handle(peerBackupService.scheduleBackupPoint, () =>
@@ -277,7 +277,7 @@ export class NodeStorage implements RemoteStorage {
     return new Map(led.map((tiers) => [tiers.partition, tiers.cut(attempt)]));
   }
 
-  #described(): StoredPartition[] {
+  #describePartitions(): StoredPartition[] {
     return [...this.#partitions.values()].flatMap((tiers) =>
       tiers.partition.isClosed ? [] : (tiers.describe() ?? []),
     );

@@ -34,7 +34,7 @@ import { Turn } from './turn.ts';
 
 type Effects = readonly CoordinatorEffect<GroupReply>[];
 
-/** The timer of the search for expired offsets. The timer of a group has the group's id behind a letter. */
+/** The key of the timer that searches for expired offsets. A group's timer has the key `g<groupId>`, so the two never collide. */
 const expiryTimer = '';
 const timerOf = (groupId: string): string => `g${groupId}`;
 
@@ -142,7 +142,7 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
       case 'setShareOffsets':
       case 'deleteShareOffsets':
       case 'describeShare':
-        this.#share(turn, input);
+        this.#handleShare(turn, input);
         break;
       default:
         this.#handleOfGroup(turn, input);
@@ -246,7 +246,7 @@ export class GroupCoordinator implements CoordinatorMachine<GroupInput, GroupRep
     if (turn.effects.length > length + 1 || isShorter) this.#setTimer(turn, group);
   }
 
-  #share(turn: Turn, input: ShareInput): void {
+  #handleShare(turn: Turn, input: ShareInput): void {
     const known = this.#groups.get(input.groupId);
     const before = known?.membership.type === 'share' ? known.membership : undefined;
     const obstacle = known !== undefined ? 'otherKind' : this.#groups.isFull ? 'noMemory' : undefined;

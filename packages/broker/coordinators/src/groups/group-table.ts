@@ -74,7 +74,7 @@ export class GroupTable {
     return group;
   }
 
-  /** The members or offsets of the group may have changed. */
+  /** Updates the memory estimate of a group. Call it after its members or offsets may have changed. */
   measure(id: string): void {
     const group = this.#groups.get(id);
     if (group !== undefined) this.#count(group, bytesOf(group));
@@ -88,7 +88,7 @@ export class GroupTable {
     this.#count(group, 0);
   }
 
-  /** The coordinator is not needed any more. */
+  /** Drops all groups and gives their memory back, when the coordinator is closed. */
   clear(): void {
     for (const group of this.#groups.values()) this.#count(group, 0);
     this.#groups.clear();

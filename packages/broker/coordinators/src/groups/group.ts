@@ -17,7 +17,7 @@ export interface Group {
   /** The bytes that the node counts for the group. */
   countedBytes: number;
   countedPageBytes: number;
-  /** When this coordinator last found that the group has an owner, on the wall clock. It is not stored. */
+  /** When this coordinator last found that a stream application or a connector owns the group, on the wall clock. It is not stored. */
   ownedAtMs?: number;
 }
 

@@ -50,8 +50,8 @@ export function mirrorOffsets(turn: Turn, groups: GroupTable, { groupId, offsets
 }
 
 /**
- * A group that has moved here at offset 50 and has read to 80 still has 50 at the source. It must not return there while its
- * members restart, so one commit of a client is enough to own the topic.
+ * Whether clients of this cluster use the group for this topic, so that its offsets are not overwritten. Suppose a group moved here at
+ * offset 50 and has read to 80. It must not return to the source's 50 while its members restart, so one commit by a client is enough.
  */
 function isOwned({ membership, offsets }: Group, topic: string, topicId: TopicId): boolean {
   if (membership.type === 'share' || (membership.size > 0 && membership.isSubscribedTo(topic))) return true;

@@ -36,7 +36,7 @@ export function expireOffsets(turn: Turn, group: Group): CoordinatorRecord[] {
   return records;
 }
 
-/** A member that returns cannot tell this group from a new one, so only this line explains the records that it skips or repeats. */
+/** Logs the expired offsets. A returning member sees a new group, so only this warning explains why it skips or repeats records. */
 function warnOfExpiry(turn: Turn, group: string, expired: readonly string[]): void {
   const more = expired.length > expiredOffsetsLoggedMax ? ` and ${expired.length - expiredOffsetsLoggedMax} more` : '';
   const offsets = expired.slice(0, expiredOffsetsLoggedMax).join(', ') + more;
@@ -45,7 +45,7 @@ function warnOfExpiry(turn: Turn, group: string, expired: readonly string[]): vo
   turn.effects.push({ kind: 'warn', event: 'group.offsets.expired', fields: { group, offsets, hint } });
 }
 
-/** The metadata of this node contain all topics for which offsets were committed before it became the coordinator. */
+/** An unknown topic id means a deleted topic: this node's metadata has every topic with offsets from before it became the coordinator. */
 function isOfDeletedTopic({ topics }: Turn, { topicId }: CommittedOffset): boolean {
   return topicId !== noTopicId && topics.nameOf(topicId) === undefined;
 }

@@ -105,11 +105,12 @@ function restoreOffsets(turn: Turn, group: Group, input: Restoring<'offsets'>): 
   return 'membersRemoved';
 }
 
-/** The pages tell which jobs were finished. Workers have no positions, so they stay. */
+/** Restores which jobs were finished. Unlike consumers, the members keep no position of their own, so they are not removed. */
 function restoreShare(turn: Turn, { membership }: Group, input: Restoring<'share'>): GroupReplies['restorePositions'] {
   const { topicId, positions } = input;
   if (membership.type !== 'share') return 'otherKind';
   followReplacedTopics(turn, membership);
+  // Epoch 0 means that the group has no record yet.
   if (membership.epoch === 0) turn.append([raiseEpoch(membership)]);
   turn.append([...deleteTopic(membership, topicId), storeTopic(membership, topicId, positions.addedFrom)]);
   for (const { partition, head, pages } of positions.partitions) {

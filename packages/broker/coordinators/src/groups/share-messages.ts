@@ -20,7 +20,7 @@ export interface ShareProgress {
 
 /** The stored state of a partition, without its pages. */
 export interface ShareHead extends ShareProgress {
-  /** Names the load that may write. Empty: none. */
+  /** The id of the partition leader that loaded this state last. Writes of earlier leaders are rejected. Empty if there is none. */
   readonly owner: string;
   /** The leader epoch of the last load. */
   readonly leaderEpoch: number;
@@ -52,7 +52,7 @@ export interface ShareHeartbeatInput extends GroupRequest {
   readonly memberId: string;
   /** 0 joins, and -1 leaves. */
   readonly memberEpoch: number;
-  /** Null: unchanged. */
+  /** The rack, and the subscribed topics. Each is null if it is unchanged. */
   readonly rackId: string | null;
   readonly topics: readonly string[] | null;
   readonly clientId: string;
@@ -124,7 +124,7 @@ export interface ShareReplies {
     readonly message?: string;
     readonly memberEpoch: number;
     readonly heartbeatMs: number;
-    /** Undefined if the member knows it. */
+    /** The member's topics; undefined if they are unchanged since its last heartbeat. */
     readonly assignment?: readonly AssignedTopic[] | undefined;
   };
   readonly loadShare:

@@ -2,7 +2,7 @@ import type { CoordinatorRecord } from '../machine.ts';
 import { readTransactionRecord, transactionRecord } from './records.ts';
 import { isEnding, lastProducerEpoch, type Transaction } from './transaction.ts';
 
-/** A producer may have got its next epoch after the point, so that one would not fence it. The markers get the last one. */
+/** The highest possible epoch, for the markers. The stored epoch plus 1 would not fence a producer that got a new one after the point. */
 const fencingEpoch = lastProducerEpoch + 1;
 
 interface NamedPartition {
@@ -31,7 +31,7 @@ export interface EndingMarker {
  * Promotions and both kinds of restore end transactions only through this class, so their logs get the same markers.
  */
 export class FormerProducers {
-  readonly #known = new Map<string, Transaction>();
+  readonly #transactions = new Map<string, Transaction>();
   /** Those of them whose commit is decided. */
   readonly #committing = new Map<string, Transaction>();
 
@@ -39,8 +39,8 @@ export class FormerProducers {
     const record = readTransactionRecord(stored);
     if (record === undefined) return false;
     const { transactionalId, transaction } = record;
-    if (transaction === undefined) this.#known.delete(transactionalId);
-    else this.#known.set(transactionalId, transaction);
+    if (transaction === undefined) this.#transactions.delete(transactionalId);
+    else this.#transactions.set(transactionalId, transaction);
     if (transaction !== undefined && commits(transaction)) this.#committing.set(transactionalId, transaction);
     else this.#committing.delete(transactionalId);
     return true;
@@ -75,7 +75,7 @@ export class FormerProducers {
 
   /** For a promotion: a coordinator that loads these records writes the markers, as after any failover. */
   endingRecords(): CoordinatorRecord[] {
-    return [...this.#known.values()].map(fencingRecord);
+    return [...this.#transactions.values()].map(fencingRecord);
   }
 }
 

@@ -70,7 +70,7 @@ export class TransactionCoordinator
       // The clock of the earlier coordinator may have been ahead.
       const openMs = now.pausesExpiry === true ? 0 : Math.max(0, now.wallMs - startedMs);
       entry.abortAtMs = now.monotonicMs + timeoutMs - openMs;
-      if (isEnding(entry.transaction)) this.#finish(turn, entry.transaction);
+      if (isEnding(entry.transaction)) this.#sendMarkers(turn, entry.transaction);
       this.#setTimer(turn, entry);
     }
     this.#checkEvictionLater(turn);
@@ -132,11 +132,11 @@ export class TransactionCoordinator
       refuse(turn, input, decision.error);
     } else if (!this.#table.hasRoomFor(decision.next)) {
       // All clients repeat a request after CONCURRENT_TRANSACTIONS.
-      const isPassing = known === undefined && this.#table.willHaveRoomFor(decision.next);
-      refuse(turn, input, isPassing ? ErrorCode.CONCURRENT_TRANSACTIONS : ErrorCode.POLICY_VIOLATION);
+      const isTemporary = known === undefined && this.#table.willHaveRoomFor(decision.next);
+      refuse(turn, input, isTemporary ? ErrorCode.CONCURRENT_TRANSACTIONS : ErrorCode.POLICY_VIOLATION);
     } else {
       if (decision.next !== known) this.#store(turn, decision.next);
-      if (decision.kind === 'wait') this.#wait(turn, input, untilMs);
+      if (decision.kind === 'wait') this.#waitForMarkers(turn, input, untilMs);
       else if (input.kind === 'enlist')
         reply(
           turn,
@@ -154,8 +154,8 @@ export class TransactionCoordinator
     return isValid ? decideInit(known, input, turn) : { kind: 'refuse', error: ErrorCode.INVALID_TRANSACTION_TIMEOUT };
   }
 
-  /** The next transaction mostly begins before the markers of the last one are written. A retry would cost more time. */
-  #wait(turn: Turn, input: ProducerInput, untilMs: number): void {
+  /** Parks a request until the markers are written. Most transactions begin before that, and a client's retry would take longer. */
+  #waitForMarkers(turn: Turn, input: ProducerInput, untilMs: number): void {
     const entry = this.#table.get(input.transactionalId);
     if (entry === undefined || entry.waiting.length >= markerWaitersMax) {
       refuse(turn, input, ErrorCode.CONCURRENT_TRANSACTIONS);
@@ -183,7 +183,7 @@ export class TransactionCoordinator
     const entry = this.#table.set(transaction);
     if (opens) entry.abortAtMs = turn.monotonicMs + timeoutMs;
     turn.effects.push({ kind: 'append', records: [transactionRecord({ transactionalId, transaction })] });
-    if (isEnding(transaction)) this.#finish(turn, transaction);
+    if (isEnding(transaction)) this.#sendMarkers(turn, transaction);
     this.#setTimer(turn, entry);
     this.#checkEvictionLater(turn);
   }
@@ -196,7 +196,7 @@ export class TransactionCoordinator
       );
   }
 
-  /** The coordinators of a node share their memory, and a new id may wait at one that has nothing to evict. */
+  /** Evicts on a timer too: the coordinators of a node share their memory, and a new id may wait at one that has nothing to evict. */
   #checkEviction(turn: Turn): readonly Effect[] {
     this.#hasEvictionTimer = false;
     this.#evict(turn, evictionCheckShare, evictionsPerCheckMax);
@@ -210,7 +210,7 @@ export class TransactionCoordinator
     turn.effects.push({ kind: 'timer', key: evictionTimer, atMs: turn.monotonicMs + evictionCheckMs });
   }
 
-  #finish(turn: Turn, transaction: Transaction): void {
+  #sendMarkers(turn: Turn, transaction: Transaction): void {
     const { transactionalId, producerId, producerEpoch, raisesEpoch: hasNextEpoch } = transaction;
     const partitions = [...transaction.partitions].flatMap(([topic, indexes]) =>
       Array.from(indexes, (partition) => ({ topic, partition })),

@@ -101,7 +101,7 @@ export class TransactionTable {
     this.#entries.delete(transactionalId);
   }
 
-  /** The coordinator is not needed any more. */
+  /** Drops all ids and gives their memory back, when the coordinator is closed. */
   clear(): void {
     for (const transactionalId of this.#entries.keys()) this.delete(transactionalId);
   }

@@ -65,7 +65,7 @@ export class ReadAhead {
   readonly #read: (request: ReadRequest) => Promise<ReadOutcome>;
   readonly #entries = new Map<number, Ahead>();
   /** The end offsets of the last reads, oldest first. A read that starts at one of them continues it. */
-  #ends: number[] = [];
+  #lastReadEnds: number[] = [];
 
   /** `read` reads from files. It may be called at any time. */
   constructor(budget: ReadAheadBudget, read: (request: ReadRequest) => Promise<ReadOutcome>) {
@@ -85,8 +85,8 @@ export class ReadAhead {
     const entry = this.#entries.get(request.startOffset);
     if (entry === undefined) return undefined;
     this.#forget(entry);
-    if (entry.outcome !== undefined) return this.#fitting(request, entry.outcome);
-    return entry.reading.then((outcome) => this.#fitting(request, outcome));
+    if (entry.outcome !== undefined) return this.#useOrReadAgain(request, entry.outcome);
+    return entry.reading.then((outcome) => this.#useOrReadAgain(request, outcome));
   }
 
   /**
@@ -95,11 +95,11 @@ export class ReadAhead {
    */
   readOn(request: ReadRequest, outcome: ReadOutcome, endOffset: number): void {
     if (outcome.kind !== 'batches' || outcome.bytes === 0) return;
-    const goesOn = this.#ends.indexOf(request.startOffset);
-    if (goesOn >= 0) this.#ends.splice(goesOn, 1);
-    this.#ends.push(outcome.nextOffset);
-    if (this.#ends.length > READ_AHEAD_ENDS) this.#ends.shift();
-    if (goesOn < 0 || outcome.nextOffset >= endOffset || this.#entries.has(outcome.nextOffset)) return;
+    const continuedIndex = this.#lastReadEnds.indexOf(request.startOffset);
+    if (continuedIndex >= 0) this.#lastReadEnds.splice(continuedIndex, 1);
+    this.#lastReadEnds.push(outcome.nextOffset);
+    if (this.#lastReadEnds.length > READ_AHEAD_ENDS) this.#lastReadEnds.shift();
+    if (continuedIndex < 0 || outcome.nextOffset >= endOffset || this.#entries.has(outcome.nextOffset)) return;
     this.#begin({
       startOffset: outcome.nextOffset,
       endOffsetMax: Math.min(request.endOffsetMax, endOffset) as Offset,
@@ -115,7 +115,7 @@ export class ReadAhead {
   }
 
   clear(): void {
-    this.#ends = [];
+    this.#lastReadEnds = [];
     for (const entry of [...this.#entries.values()]) this.drop(entry);
   }
 
@@ -149,7 +149,7 @@ export class ReadAhead {
     this.#budget.remove(entry);
   }
 
-  #fitting(request: ReadRequest, outcome: ReadOutcome): ReadOutcome | Promise<ReadOutcome> {
+  #useOrReadAgain(request: ReadRequest, outcome: ReadOutcome): ReadOutcome | Promise<ReadOutcome> {
     if (
       outcome.kind === 'batches' &&
       outcome.bytes > 0 &&

@@ -59,7 +59,7 @@ export interface TailRequest {
 const staleChunksMax = 1024;
 const busyChunks = 64;
 
-/** A loan of `BorrowedBuffers` states no memory. */
+/** Whether the chunk is in a buffer lent by `BorrowedBuffers`, recognized by its `memoryBytes` of 0. */
 const isBorrowed = ({ bufferRef }: TailChunk): boolean => bufferRef?.memoryBytes === 0;
 
 /**
@@ -76,7 +76,7 @@ export class TailBudget {
   /** The chunks that are not dropped. */
   #count = 0;
   #first = 0;
-  #dropped = 0;
+  #droppedCount = 0;
   #upkeeps = 0;
   /** The chunks in borrowed buffers. */
   #loans = 0;
@@ -125,10 +125,10 @@ export class TailBudget {
   dropped(chunk: TailChunk): void {
     chunk.dropped = true;
     this.#bytes -= chunk.bytes.length;
-    this.#dropped += 1;
+    this.#droppedCount += 1;
     this.#count -= 1;
     if (isBorrowed(chunk)) this.#loans -= 1;
-    if (this.#dropped * 2 > this.#chunks.length + staleChunksMax) this.#compact();
+    if (this.#droppedCount * 2 > this.#chunks.length + staleChunksMax) this.#compact();
   }
 
   #dropSmall(): void {
@@ -156,7 +156,7 @@ export class TailBudget {
   #compact(): void {
     this.#chunks = this.#chunks.slice(this.#first).filter((chunk) => !chunk.dropped);
     this.#first = 0;
-    this.#dropped = 0;
+    this.#droppedCount = 0;
   }
 }
 
@@ -185,7 +185,7 @@ export class TailCache {
     return this.#chunks[this.#first]?.startOffset;
   }
 
-  /** Somebody reads the log, at any offset. */
+  /** Notes a read at any offset, so that `add` keeps caching. */
   noteReader(): void {
     this.#bytesSinceRead = 0;
     this.#readAtUpkeep = this.#budget.upkeeps;

@@ -93,8 +93,8 @@ export class TrustedFile {
   #spans: Span[] = [];
   #version: FileVersion | undefined;
   /** Our own changes that have not ended. The times of the file have no meaning meanwhile. */
-  #changes = 0;
-  #ranges = 0;
+  #runningChanges = 0;
+  #lentRanges = 0;
   #withdrawals = 0;
   /** How often bytes of the file may have been replaced. */
   #rewrites = 0;
@@ -105,7 +105,7 @@ export class TrustedFile {
     this.#clock = clock;
     this.#trustMs = trustMs;
     this.#usedMs = clock.monotonicMs();
-    this.#take(version);
+    this.#rememberVersion(version);
   }
 
   /** When bytes were last added. */
@@ -114,7 +114,7 @@ export class TrustedFile {
   }
 
   get isBusy(): boolean {
-    return this.#changes > 0 || this.#ranges > 0;
+    return this.#runningChanges > 0 || this.#lentRanges > 0;
   }
 
   isSameFile(found: FileVersion | undefined): boolean {
@@ -125,10 +125,10 @@ export class TrustedFile {
   compare(found: FileVersion | undefined): void {
     const known = this.#version;
     this.#sizeBytes = found?.size ?? 0;
-    if (this.#changes > 0 || (found?.changed === known?.changed && found?.size === known?.size)) return;
+    if (this.#runningChanges > 0 || (found?.changed === known?.changed && found?.size === known?.size)) return;
     if (found?.written !== known?.written || found?.size !== known?.size) this.#rewrites += 1;
     this.withdraw();
-    this.#take(found);
+    this.#rememberVersion(found);
   }
 
   /** These bytes were appended a moment ago. The journal may still have them. */
@@ -176,30 +176,30 @@ export class TrustedFile {
   /** Gives out a range, until `giveBack` is called. */
   lend(file: FileHandle): { readonly isIntact: () => boolean; readonly giveBack: () => void } {
     const rewrites = this.#rewrites;
-    this.#ranges += 1;
+    this.#lentRanges += 1;
     return {
       isIntact: () => {
         this.compare(file.pages?.version());
         return this.#rewrites === rewrites;
       },
       giveBack: () => {
-        this.#ranges -= 1;
+        this.#lentRanges -= 1;
       },
     };
   }
 
   /** Runs a change of our own. */
   async change(file: FileHandle, work: () => Promise<void>): Promise<void> {
-    this.#changes += 1;
+    this.#runningChanges += 1;
     try {
       await work();
     } finally {
-      this.#changes -= 1;
-      if (this.#changes === 0) this.#take(file.pages?.version() ?? this.#version);
+      this.#runningChanges -= 1;
+      if (this.#runningChanges === 0) this.#rememberVersion(file.pages?.version() ?? this.#version);
     }
   }
 
-  #take(version: FileVersion | undefined): void {
+  #rememberVersion(version: FileVersion | undefined): void {
     this.#version = version;
     this.#sizeBytes = version?.size ?? 0;
   }

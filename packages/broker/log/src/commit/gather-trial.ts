@@ -25,7 +25,7 @@ export class GatherTrial {
   #busyMs = 0;
   #lastBusyMs = -Infinity;
   /** Bytes for each millisecond, while nothing waited. */
-  #freeRate = 0;
+  #rateWithoutWaits = 0;
   #restWindows = 1;
   #lonelyWaits = 0;
 
@@ -40,7 +40,7 @@ export class GatherTrial {
     return this.#phase === 'gathering';
   }
 
-  /** A wait has lasted its whole time. */
+  /** Notes a wait that ran its full time. Too many in a row without another append make the trial rest. */
   noteWait(startMs: number, nowMs: number): void {
     this.#lonelyWaits = this.#lastBusyMs > startMs ? 0 : this.#lonelyWaits + 1;
     if (this.#lonelyWaits >= GATHER_LONELY_WAITS_MAX) this.#rest(nowMs);
@@ -52,9 +52,9 @@ export class GatherTrial {
     const wasIdle = nowMs - this.#lastBusyMs >= GATHER_WINDOW_MS;
     if (this.#phase === 'resting' || wasIdle) this.#begin('measuring', nowMs);
     else if (this.#phase === 'measuring') {
-      this.#freeRate = rate;
+      this.#rateWithoutWaits = rate;
       this.#begin(this.#busyMs >= windows * GATHER_WINDOW_BUSY_MS_MIN ? 'gathering' : 'measuring', nowMs);
-    } else if (rate < GATHER_RATE_SHARE_MIN * this.#freeRate) {
+    } else if (rate < GATHER_RATE_SHARE_MIN * this.#rateWithoutWaits) {
       this.#rest(nowMs);
     } else if (windows >= GATHER_WINDOWS) {
       this.#restWindows = 1;

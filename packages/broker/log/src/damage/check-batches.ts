@@ -39,7 +39,7 @@ export async function checkLog(core: LogCore, visit?: (batch: ScannedBatch) => v
   }
 }
 
-/** The checksum does not cover the leader epoch. */
+/** Compares a batch's leader epoch, which its checksum does not cover, with the epoch cache. */
 export function epochFault(core: LogCore, { bytes, at }: ScannedBatch): string | undefined {
   const known = core.epochs.epochAt(batchBaseOffset(bytes, at));
   const stated = batchLeaderEpoch(bytes, at);
@@ -58,7 +58,7 @@ export async function checkSegment(core: LogCore, segment: Segment, visit: Visit
   return 'damaged';
 }
 
-/** Reports nothing. A check that `pause` has ended has found no fault. */
+/** The first fault of a segment, without reporting it. Undefined if there is none, or if `pause` has ended the check. */
 export async function faultOf(
   core: LogCore,
   segment: Segment,

@@ -18,7 +18,7 @@ export class SegmentInspection {
   readonly #segment: Segment;
   /** Later batches wait for the next pass. Above the high watermark, an offset may still get another batch. */
   #endOffset: number;
-  /** Copies, because the scan reuses its buffer. */
+  /** The batches for the next `flush`. They are copies, because the scan reuses its buffer. */
   #waiting: Uint8Array[] = [];
 
   constructor(core: LogCore, segment: Segment) {

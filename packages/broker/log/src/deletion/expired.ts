@@ -18,7 +18,7 @@ export interface Expired {
 
 const nothing: Expired = { endOffset: 0, limit: 'age' };
 
-/** With `hasCopies` the bucket keeps the records, so a wrong timestamp in a header does no harm. */
+/** Finds the expired local files. With `hasCopies` the bucket keeps the records, so a wrong timestamp in a header does no harm. */
 export function expiredFiles(
   facts: DeletionFacts,
   { retentionMs, retentionBytes }: Limits,
@@ -41,7 +41,7 @@ export function expiredFiles(
   return expired;
 }
 
-/** The size of a tiered partition is that of its archive, and of the files above it. */
+/** Finds the expired segments in the bucket. The size of a tiered partition is that of its archive, and of the files above it. */
 export function expiredInBucket(facts: DeletionFacts, startOffset: number, keptOffset: number): Expired {
   const { manifest, config } = facts;
   if (manifest === undefined) return nothing;

@@ -36,7 +36,7 @@ export class HeldBytes {
     for (const bufferRef of group.bufferRefs) this.#bufferRefs.push(bufferRef);
     assert(this.#chunks.length === this.#bufferRefs.length, 'each held chunk has a reference');
     this.end = position + group.bytes;
-    // A borrowed buffer states no memory.
+    // A borrowed buffer reports 0 bytes of memory, so count at least the group's own size.
     this.#charge(Math.max(group.bytes, memoryOf(group.bufferRefs)) + group.chunks.length * HELD_CHUNK_OVERHEAD_BYTES);
   }
 

@@ -39,7 +39,7 @@ export class JournalCore<Segment extends JournalSegment> {
   #collectingAt: number | undefined;
   /** The file whose last record is in flight. No record collects meanwhile, so only the last one can be torn. */
   #storing: FileState<Segment> | undefined;
-  /** That of the file which was cleared last. The files are created with their indexes as generations. */
+  /** The generation of the file that was cleared last. The files are created with their indexes as generations. */
   #generation = 1;
   #active: FileState<Segment>;
   #older: FileState<Segment>;
@@ -123,12 +123,12 @@ export class JournalCore<Segment extends JournalSegment> {
   step(input: JournalInput): readonly JournalEffect<Segment>[] {
     assert(this.#collectingAt === undefined || input.kind === 'passEnded', 'nothing interrupts a pass');
     this.#effects = [];
-    this.#take(input);
+    this.#handleInput(input);
     if (this.#running === undefined) this.#plan();
     return this.#effects;
   }
 
-  #take(input: JournalInput): void {
+  #handleInput(input: JournalInput): void {
     switch (input.kind) {
       case 'passEnded':
         this.#passEnded(input.nowMs);

@@ -101,7 +101,7 @@ export class Journal implements SegmentJournal {
     this.#notifyProgress = notify;
   }
 
-  /** Whether such a call will come. */
+  /** Whether work is in flight, so that `notify` of `onProgress` will be called. */
   get isWorking(): boolean {
     return this.#core.isWorking || this.#waveWriters > 0;
   }

@@ -130,7 +130,7 @@ function bySegment(entries: readonly JournalEntry[]): Map<string, JournalEntry[]
   return segments;
 }
 
-/** A missing segment was deleted after its entries. */
+/** Writes the entries to their segment and syncs it. A missing segment is skipped: it was deleted after they were written. */
 async function restore(
   { files, logger }: LinkPorts,
   path: string,

@@ -29,7 +29,9 @@ export class KeyIndex {
   readonly #origin: { readonly rewinds: number; readonly records: KeySource['records']; readonly endOffset: number };
   readonly #scans = new SerialQueue();
   readonly #upkeep = new SerialQueue();
-  /** Their ends ascend. A run counts from the end of the one before it, and the table begins at the end of the last one. */
+  /**
+   * The runs on disk, by ascending end. A run counts from the end of the one before it, and the table begins at the end of the last one.
+   */
   #runs: readonly Run[] = [];
   #table: RowTable;
   /** Rows below it may have been dropped. */

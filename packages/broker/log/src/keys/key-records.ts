@@ -82,7 +82,7 @@ export class KeyRecords {
     } finally {
       releaseAll(bufferRefs);
     }
-    // Otherwise compaction may have forgotten the aborted transaction of one of these batches.
+    // Discard the read if compaction has removed aborted transactions meanwhile: one of these batches may belong to one.
     return log.abortRemovals === abortRemovals ? { startOffset, endOffset, bytes, records } : undefined;
   }
 
@@ -132,7 +132,7 @@ export class KeyRecords {
   }
 }
 
-/** The memory of the batch returns to its pool. */
+/** Copies bytes out of a batch, whose memory returns to its pool. */
 function copyOf(bytes: Uint8Array | null): Uint8Array | null {
   return bytes && new Uint8Array(bytes);
 }

@@ -33,6 +33,7 @@ export function hashAt(rows: DataView, row: number): number {
   return rows.getUint32(row * indexRowBytes, true);
 }
 
+/** The lowest bit of a row's second word marks a transactional record, and is not part of the hash. */
 export function keyAt(rows: DataView, row: number): KeyHash {
   return { hash: hashAt(rows, row), check: (rows.getUint32(row * indexRowBytes + 4, true) & ~1) >>> 0 };
 }

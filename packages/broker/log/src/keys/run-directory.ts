@@ -34,7 +34,7 @@ export class RunDirectory {
       this.#ensureCurrent();
       await (await files.open(markPath, 'write')).close();
     }
-    // Otherwise this could create the directory of a deleted partition again.
+    // Check first, or `makeDirectory` could create the directory of a deleted partition again.
     this.#ensureCurrent();
     await files.makeDirectory(this.path);
     await files.syncDirectory(this.#parent);

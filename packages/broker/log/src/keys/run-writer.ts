@@ -171,7 +171,7 @@ class LeafCursor {
   readonly startOffset: number;
   rows = viewOf(new Uint8Array(0));
   row = 0;
-  /** Of the current row; infinite after the last one. */
+  /** The hash of the current row; infinite after the last one. */
   hash = Infinity;
   readonly #shared: KeyIndexShared;
   readonly #run: Run;

@@ -75,7 +75,7 @@ export async function recoverLog(core: LogCore, lastStop: LastStop): Promise<boo
     names = [];
   }
   const found = await findSegments(core, names);
-  const isUnchanged = entry !== undefined && (await isOf(core, entry, file, found));
+  const isUnchanged = entry !== undefined && (await matchesCleanStop(core, entry, file, found));
   const tail = isUnchanged && entry.tail !== null ? restoreTail(entry.tail) : undefined;
   if (lastStop !== undefined && !isUnchanged) await syncCopiedFiles(core, names);
   // A killed process may have left file names that are not durable yet. They must be, before new changes depend on
@@ -126,7 +126,7 @@ function restoreMarks(core: LogCore, file: PartitionFile | undefined): void {
   });
 }
 
-async function isOf(
+async function matchesCleanStop(
   core: LogCore,
   entry: CleanStopEntry,
   file: PartitionFile | undefined,

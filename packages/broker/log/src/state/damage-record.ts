@@ -4,7 +4,7 @@ import type { LogDamage, LogRepair } from '../outcomes/log-damage.ts';
 
 /** The content of `damage.json`. */
 export interface DamageFile {
-  /** It may be over, see `damageOf`. */
+  /** The recorded damage. Its records may have been deleted since; see `damageOf`. */
   readonly damage: LogDamage | undefined;
   readonly repairs: readonly LogRepair[];
 }

@@ -13,7 +13,7 @@ export class SegmentList {
   #active: Segment | undefined;
   #abortRemovals = 0;
 
-  /** A caller that waits while it iterates may meet segments that were removed meanwhile. */
+  /** All segments. A caller that waits while it iterates may meet segments that were removed meanwhile. */
   get all(): readonly Segment[] {
     return this.#segments;
   }
@@ -30,7 +30,7 @@ export class SegmentList {
     return bytes;
   }
 
-  /** Assumes that the records of a segment have equal sizes. */
+  /** Estimates the bytes from an offset to the end. Assumes that the records of a segment have equal sizes. */
   sizeFrom(offset: number): number {
     let bytes = 0;
     for (const { baseOffset, endOffset, sizeBytes } of this.from(offset))

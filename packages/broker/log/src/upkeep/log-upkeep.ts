@@ -76,7 +76,10 @@ export class LogUpkeep {
     else if (nowMs - this.#syncedAtMs >= core.settings.flushMs) void this.#writer.syncWritten();
   }
 
-  /** A sync is much cheaper than a checkpoint. Maintenance waits for it, so that only a few logs sync at a time. */
+  /**
+   * With the policy `os`, syncs periodically to bound what a power loss takes. A sync is much cheaper than a checkpoint. Maintenance waits
+   * for it, so that only a few logs sync at a time.
+   */
   async #boundLoss(): Promise<void> {
     const core = this.#core;
     if (core.commit.policy !== 'os' || core.status.state !== 'open' || core.status.rewinding) return;

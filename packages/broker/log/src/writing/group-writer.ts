@@ -42,7 +42,7 @@ export class GroupWriter implements Committer, FileUser {
   #bytesAhead = 0;
   #writtenTo: Segment | undefined;
   /** Callbacks for the end of the next write or sync. */
-  #waiting: (() => void)[] | undefined;
+  #stepWaiters: (() => void)[] | undefined;
   /** The size of the request that brought the last append. */
   #requestBytes = 0;
   #recordsSinceSync = 0;
@@ -129,7 +129,7 @@ export class GroupWriter implements Committer, FileUser {
 
   /** Closes the file of the active segment when all of it is synced. The next write reopens it. */
   closeFile(): Promise<void> | undefined {
-    return this.#mayCloseFile() ? this.#giveBack() : undefined;
+    return this.#mayCloseFile() ? this.#syncAndCloseFile() : undefined;
   }
 
   /** Resolves when nothing is queued or being written. With policy `group`, everything must also be synced. */
@@ -167,15 +167,15 @@ export class GroupWriter implements Committer, FileUser {
     this.#core.shared.gatherer.release(this);
     if (this.#phase === 'listed') this.#core.shared.commitLoop.hurry();
     await new Promise<void>((resolve) => {
-      this.#waiting ??= [];
-      this.#waiting.push(resolve);
+      this.#stepWaiters ??= [];
+      this.#stepWaiters.push(resolve);
     });
   }
 
-  #stepped(): void {
-    if (this.#waiting === undefined) return;
-    for (const resolve of this.#waiting) resolve();
-    this.#waiting = undefined;
+  #wakeStepWaiters(): void {
+    if (this.#stepWaiters === undefined) return;
+    for (const resolve of this.#stepWaiters) resolve();
+    this.#stepWaiters = undefined;
   }
 
   /** Syncs everything that was written before the call. Never rejects; failures are reported to the hooks. */
@@ -191,7 +191,7 @@ export class GroupWriter implements Committer, FileUser {
     this.#drops += 1;
     this.#unsynced.clear();
     this.#core.commit.addPendingBytes(-this.#core.commit.pendingBytes);
-    this.#stepped();
+    this.#wakeStepWaiters();
   }
 
   #isBusy(): boolean {
@@ -209,7 +209,7 @@ export class GroupWriter implements Committer, FileUser {
     return this.#unsynced.size === 0 && active.syncedBytes >= active.writtenBytes;
   }
 
-  async #giveBack(): Promise<void> {
+  async #syncAndCloseFile(): Promise<void> {
     if (!this.#isSynced) await this.syncWritten();
     const { active } = this.#core.segments;
     const { file } = active;
@@ -249,7 +249,7 @@ export class GroupWriter implements Committer, FileUser {
   #continue(): void {
     const { commitLoop, writeFiles } = this.#core.shared;
     this.#list(commitLoop);
-    this.#stepped();
+    this.#wakeStepWaiters();
     if (this.#phase === 'listed') commitLoop.hurry();
     else if (!this.#isBusy()) writeFiles.idle(this);
   }

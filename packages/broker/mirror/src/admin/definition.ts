@@ -95,13 +95,14 @@ async function withSizes(source: SourceClient, topics: readonly ListedTopic[]): 
   });
 }
 
-/** The operations of a topic are a bit field by Kafka's numbers, which is not positive if the source does not report them. */
+/** A blocker for the topics that the mirror's user may not read. */
 async function unreadable(source: SourceClient, names: ReadonlySet<string>): Promise<Notice[]> {
   const { topics } = await source.request('any', 'Metadata', {
     topics: null,
     allowAutoTopicCreation: false,
     includeTopicAuthorizedOperations: true,
   });
+  // Bit N is set if the ACL operation with the number N is allowed. The field is not positive if the source does not report it.
   const refused = topics
     .filter(({ topicAuthorizedOperations: bits }) => bits > 0 && (bits & (1 << AclOperation.read)) === 0)
     .flatMap(({ name }) => (name !== null && names.has(name) ? [name] : []));
@@ -109,7 +110,7 @@ async function unreadable(source: SourceClient, names: ReadonlySet<string>): Pro
   return [blocker('topic', '', `the mirror's user needs the Read permission on ${namesText(refused)} at the source`)];
 }
 
-/** Stored secrets are never combined with new properties. Otherwise a new address would be a way to read them. */
+/** The definition after an update. A new connection never inherits the stored secrets, or a new address would be a way to read them. */
 export async function changedDefinition(
   context: SyncContext,
   mirror: MirrorState,
@@ -117,7 +118,7 @@ export async function changedDefinition(
 ): Promise<Pick<MirrorDefinition, 'settings' | 'secrets' | 'bytesPerSecond'> & { notices: Notice[] }> {
   const choice = changedChoice(choiceOf(mirror), options);
   const { settings, secrets, notices } =
-    options.source.length === 0 ? { ...mirror, notices: [] } : await triedConnection(context, mirror, options);
+    options.source.length === 0 ? { ...mirror, notices: [] } : await testNewConnection(context, mirror, options);
   return {
     settings: new Map([...settings, [choiceSetting, JSON.stringify(choice)]]),
     secrets,
@@ -126,7 +127,7 @@ export async function changedDefinition(
   };
 }
 
-async function triedConnection(
+async function testNewConnection(
   context: SyncContext,
   mirror: MirrorState,
   options: MirrorOptions,

@@ -44,7 +44,7 @@ export function copiesByKey(copies: readonly PartitionCopy[]): ReadonlyMap<strin
   return new Map(copies.map((copy) => [partitionKey(copy.topic, copy.partition), copy]));
 }
 
-/** A leader reports -1 for a number that it does not know. */
+/** Rounds a number that a leader has reported. Its -1, which means unknown, becomes undefined. */
 export function known(value: number | undefined): number | undefined {
   return value === undefined || value < 0 ? undefined : Math.round(value);
 }
@@ -94,7 +94,9 @@ function describeTopic(
   };
 }
 
-/** A sum without one of its parts could pass for no lag, so it is unknown. */
+/**
+ * The total lag in records, and the longest in time. Each is undefined if that of one part is, because a partial sum would look too good.
+ */
 function lagOf(parts: readonly Lag[]): Lag {
   const records = parts.reduce((sum, { lagRecords = Number.NaN }) => sum + lagRecords, 0);
   const ms = parts.reduce((most, { lagMs = Number.NaN }) => Math.max(most, lagMs), 0);

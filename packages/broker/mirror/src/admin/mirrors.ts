@@ -34,7 +34,7 @@ export class Mirrors implements MirrorAdministration {
   readonly #context: SyncContext;
   /** One for each mirror of the image. */
   readonly #syncs = new Map<string, MirrorSync>();
-  /** By attempt and request, the oldest first. */
+  /** The unfinished promotions, keyed by their request with its attempt id. The least recently used comes first. */
   readonly #promotions = new Map<string, Promotion>();
   readonly #handlers: Handlers = {
     // No mirror can have the empty name.
@@ -56,7 +56,7 @@ export class Mirrors implements MirrorAdministration {
     context.server.handle(rpc.mirrorOffsetsService.storeMirroredOffsets, (request) => storeOffsets(context, request));
   }
 
-  /** The mirrors or the brokers have changed. */
+  /** Starts and closes syncs to match the metadata. Call it when the mirrors or the brokers have changed. */
   follow(): void {
     const { links: mirrors } = this.#context.metadata.image();
     for (const [name, sync] of this.#syncs) {
@@ -94,8 +94,8 @@ export class Mirrors implements MirrorAdministration {
       if (error instanceof RegistryError) return failure(ErrorCode.POLICY_VIOLATION, error.message);
       if (!(error instanceof SourceError)) throw error;
       // A long comparison must outlast the restart of a source's broker. A wrong address must fail at once.
-      const mayPass = kind === 'verify' && ['unreachable', 'timedOut', 'closed'].includes(error.code);
-      return failure(mayPass ? ErrorCode.LEADER_NOT_AVAILABLE : ErrorCode.INVALID_CONFIG, error.message);
+      const isTransient = kind === 'verify' && ['unreachable', 'timedOut', 'closed'].includes(error.code);
+      return failure(isTransient ? ErrorCode.LEADER_NOT_AVAILABLE : ErrorCode.INVALID_CONFIG, error.message);
     }
   }
 
@@ -115,7 +115,7 @@ export class Mirrors implements MirrorAdministration {
         ErrorCode.DUPLICATE_RESOURCE,
       );
     const { definition, plan } = await checkMirror(this.#context, name, options);
-    // A group's coordinator may be moving, and the next sync tries again.
+    // Blockers about groups do not prevent the creation: a group's coordinator may be moving, and the next sync tries again.
     const [first, ...others] = plan.notices.filter(({ blocks, kind }) => blocks && kind !== 'group');
     const more = others.length === 0 ? '' : `. "ottla mirror check" shows ${others.length} more`;
     if (first !== undefined) throw new MirrorError(`nothing was created, because ${first.message}${more}`);
@@ -180,7 +180,7 @@ export class Mirrors implements MirrorAdministration {
   }
 
   async #deleteTopics(sync: MirrorSync, audit: MirrorAudit): Promise<void> {
-    // A running mirror would create them again.
+    // Pause first, because a running mirror would create the deleted topics again.
     await changeMirror(this.#context, sync.name, { kind: 'update', definition: { isPaused: true } });
     await sync.sync('topics');
     for (const chunk of chunksOf(topicsOfMirror(this.#context.metadata.image(), sync.name).filter(awaitsPromotion))) {

@@ -9,8 +9,8 @@ import type { SyncContext } from '../sync/sync-context.ts';
 import { describeMirror, skippedRecords } from './describe-mirror.ts';
 
 /**
- * The last sync may be an hour old, so the source is read again. A forced promotion must not wait for a lost source, and a registry can
- * take minutes: for these, the last sync counts.
+ * The status of a mirror, with the notices that this promotion would have. The last sync may be an hour old, so the source is read again.
+ * A forced promotion must not wait for a lost source, and reading a registry can take minutes, so these two use the last sync.
  */
 export async function previewPromotion(
   context: SyncContext,
@@ -32,7 +32,7 @@ export async function previewPromotion(
   };
 }
 
-/** All topics of the mirror if `names` is empty. Throws if it lacks one. */
+/** The mirror's topics with these names, or all of them if `names` is empty. Throws if a name is unknown. */
 export function requestedTopics({ metadata }: SyncContext, link: string, names: readonly string[]): MirrorTopic[] {
   const all = topicsOfMirror(metadata.image(), link);
   const known = new Set(all.map(({ name }) => name));

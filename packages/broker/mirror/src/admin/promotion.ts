@@ -28,10 +28,10 @@ export class Promotion {
   readonly #request: PromoteMirrorRequest;
   readonly #alreadyPromoted: ReadonlySet<string>;
   /** The source has not changed since this observation. */
-  #since: Observation | undefined;
+  #unchangedSince: Observation | undefined;
   #latest: Observation | undefined;
   #sourceEnds: PartitionOffsets = new Map();
-  /** Those of the last sync before the promotion. */
+  /** The notices of the last sync before the promotion. */
   #notices: readonly Notice[] = [];
 
   constructor(context: SyncContext, sync: MirrorSync, request: PromoteMirrorRequest) {
@@ -72,7 +72,9 @@ export class Promotion {
     return requestedTopics(this.#context, this.#request.name, this.#request.topics);
   }
 
-  /** A periodic sync between the last observation and the promotion could store lower offsets, which nothing would correct. */
+  /**
+   * Returns the promoted topics, or the reason to wait. The periodic sync of groups waits meanwhile, or it could store outdated offsets.
+   */
   #promoteIfReady(): Promise<MirrorTopic[] | string> {
     return this.#sync.withoutGroupSync(async () => {
       const ready = await this.#prepare().catch(unreachableText);
@@ -80,7 +82,7 @@ export class Promotion {
     });
   }
 
-  /** The reason to wait, if there is one. */
+  /** Gives the share groups their positions from the source. Returns the reason to wait, if there is one. */
   async #moveShareGroups(): Promise<string | undefined> {
     const groups = this.#latest?.groups ?? [];
     // After a refusal the groups may continue at the source, so none gets its position before all can.
@@ -120,9 +122,9 @@ export class Promotion {
     if (obstacle !== undefined) throw refusal(obstacle.message);
     const observed = await this.#observe(topics);
     this.#notices = [...notices, ...observed.notices.filter((notice) => concerns(this.#request, notice))];
-    const decision = decidePromotion(this.#since, observed.observation, this.#request);
+    const decision = decidePromotion(this.#unchangedSince, observed.observation, this.#request);
     if (decision.kind === 'refuse') throw refusal(decision.reason);
-    if (decision.kind === 'wait') this.#since = decision.since;
+    if (decision.kind === 'wait') this.#unchangedSince = decision.since;
     return (
       observed.notices.find(({ blocks }) => blocks)?.message ?? (decision.kind === 'wait' ? decision.reason : topics)
     );
@@ -154,7 +156,7 @@ export class Promotion {
     };
   }
 
-  /** Returns the numbers of partitions at the source. */
+  /** Updates `#sourceEnds`, and returns each topic's partition count at the source. */
   async #readSourceEnds(topics: readonly MirrorTopic[]): Promise<Map<string, number>> {
     const { source } = this.#sync.connection;
     const byName = new Map(topics.map((topic) => [topic.name, topic]));
@@ -166,7 +168,7 @@ export class Promotion {
     return new Map(listed.map(({ name, partitions }) => [name, partitions.length]));
   }
 
-  /** Takes what a damaged source still gives, but does not wait for its timeouts. */
+  /** Makes a last, time-limited attempt to sync with a source that may be down. Returns the topics to promote. */
   async #prepareForced(): Promise<MirrorTopic[]> {
     const sync = this.#sync;
     const topics = this.#topics().filter(awaitsPromotion);
@@ -227,7 +229,7 @@ function refusal(reason: string): MirrorError {
   return new MirrorError(`nothing was promoted, because ${reason}`);
 }
 
-/** A broker of the source may be restarting. */
+/** Turns a failure of the source into a reason to wait, because one of its brokers may only be restarting. */
 function unreachableText(error: unknown): string {
   if (error instanceof SourceError) return messageOf(error);
   throw error;

@@ -36,7 +36,7 @@ export async function verifyPage(
   const topic = topicByName(context.metadata.image(), name);
   if (topic?.mirror?.link !== sync.name)
     throw new MirrorError(`mirror ${sync.name} has no topic ${name.slice(0, 249)}`, ErrorCode.INVALID_REQUEST);
-  const nothing = {
+  const emptyPage = {
     startOffset: endOffset,
     endOffset,
     batches: 0,
@@ -49,9 +49,9 @@ export async function verifyPage(
   if (request.schemasOnly) {
     const batches = ownStart < endOffset ? await readCopy(context, { ...request, startOffset: ownStart }) : [];
     const last = batches.at(-1);
-    if (last === undefined) return nothing;
+    if (last === undefined) return emptyPage;
     return {
-      ...nothing,
+      ...emptyPage,
       startOffset: ownStart,
       endOffset: batchEndOffset(last, 0),
       unknownSchemaIds: await unknownIds(context, request, batches),
@@ -60,10 +60,10 @@ export async function verifyPage(
   const { source } = sync.connection;
   const [listed] = await listTopics(source, [name]);
   if (listed === undefined || listed.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
-    return { ...nothing, difference: 'the source has no such topic' };
+    return { ...emptyPage, difference: 'the source has no such topic' };
   if (listed.errorCode !== ErrorCode.NONE) throw tryAgain(responseText(listed.errorCode));
   if (!isCopyOf(topic, listed.topicId))
-    return { ...nothing, difference: 'the source has another topic with this name' };
+    return { ...emptyPage, difference: 'the source has another topic with this name' };
   const asked = {
     ...listed,
     partitions: listed.partitions.filter(({ partitionIndex }) => partitionIndex === partition),
@@ -73,12 +73,12 @@ export async function verifyPage(
     sourceOffset(source, asked, 'end'),
   ]);
   if (sourceEnd < endOffset)
-    return { ...nothing, difference: `the source ends at offset ${sourceEnd}, and the copy at ${endOffset}` };
+    return { ...emptyPage, difference: `the source ends at offset ${sourceEnd}, and the copy at ${endOffset}` };
   // After the promotion, this cluster's retention deletes records too.
   if (topic.mirror.phase !== 'promoted' && ownStart > Math.max(request.startOffset, sourceStart))
-    return { ...nothing, difference: `the source starts at offset ${sourceStart}, and the copy at ${ownStart}` };
+    return { ...emptyPage, difference: `the source starts at offset ${sourceStart}, and the copy at ${ownStart}` };
   const range = { ...request, startOffset: Math.max(ownStart, sourceStart) };
-  const page = range.startOffset < endOffset ? await compareRange(context, sync, asked, range) : nothing;
+  const page = range.startOffset < endOffset ? await compareRange(context, sync, asked, range) : emptyPage;
   return { ...page, uncopiedOffsets: sourceEnd - Math.max(endOffset, Math.min(sourceStart, sourceEnd)) };
 }
 
@@ -173,7 +173,7 @@ async function readSource(
   );
 }
 
-/** The whole batches, outside of the pooled memory. */
+/** Copies the complete batches out of pooled memory. */
 function copiedBatches(pooled: Uint8Array): Uint8Array[] {
   const bytes = new Uint8Array(pooled);
   const batches: Uint8Array[] = [];
@@ -181,13 +181,14 @@ function copiedBatches(pooled: Uint8Array): Uint8Array[] {
   return batches;
 }
 
-/** A key that is a plain number also begins with the byte 0, so keys count only if the topic has a subject for them. */
+/** The schema ids in these batches that this cluster's registry lacks. */
 async function unknownIds(
   { metadata, partitions, compression, clock, timers }: SyncContext,
   { topic, partition }: VerifyMirrorRequest,
   batches: readonly Uint8Array[],
 ): Promise<string[]> {
   const { registry } = metadata.image();
+  // A numeric key can start with the byte 0, as a schema id does. So keys are checked only if the topic has a subject for them.
   const parts = registry.subjects.has(`${topic}-key`) ? (['key', 'value'] as const) : (['value'] as const);
   const ids = new Set<number | string>();
   for (const batch of batches.filter((one) => !batchIsControl(one, 0))) {
@@ -196,7 +197,7 @@ async function unknownIds(
         for (const part of parts) ids.add(schemaIdOf(cursor[part]() ?? new Uint8Array(), schemaHeaderOf(cursor, part)));
     } catch (error) {
       if (!(error instanceof RecordBatchError)) throw error;
-      // The copy has the same bytes as the source, and no consumer will look up a schema for them.
+      // Skip the unreadable batch: no consumer can decode it, so none will look up its schemas.
       const topicId = metadata.image().topicIds.get(topic);
       const log = topicId === undefined ? undefined : partitions.get(topicId, partition)?.log;
       log?.noteUnreadable({
@@ -207,6 +208,7 @@ async function unknownIds(
     }
     await backgroundStep({ clock, timers });
   }
+  // 0 and '' stand for data without a schema id.
   const isKnown = (id: number | string): boolean =>
     typeof id === 'number'
       ? id === 0 || registry.schemas.has(id)

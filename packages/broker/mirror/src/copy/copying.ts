@@ -20,7 +20,7 @@ import { type CopyContext, PartitionCopier } from './partition-copier.ts';
 /** Copies the records of all mirror partitions that this broker leads, and seals them when they are promoted. */
 export class Copying {
   readonly #context: CopyContext;
-  /** It may be behind the metadata for a moment, so a copier checks its role before each change. */
+  /** A copier for each mirror partition led here. The map can lag behind the metadata, so a copier checks its role before each change. */
   #copiers = new Map<Partition, PartitionCopier>();
   /** By mirror. Only mirrors with partitions to fetch have one, so a paused mirror has no connection. */
   readonly #fetchers = new Map<string, MirrorFetcher>();

@@ -34,7 +34,7 @@ export class FetchLoop {
   readonly #context: CopyContext;
   readonly #mirror: LoopMirror;
   readonly #brokerId: number;
-  /** With their leader epochs in the source. A partition that gets records moves to the end, so each has its turn. */
+  /** The partitions to fetch, with their leader epochs in the source. One that gets records moves to the end, so that none starves. */
   readonly #copiers = new Map<PartitionCopier, number>();
   #isRunning = false;
   /** Resolves when the disk has the latest response. */
@@ -85,12 +85,12 @@ export class FetchLoop {
       const earlier = this.#written;
       const body = this.#bodyOf(request, isBusy ? busyWaitMs : fetchWaitMs);
       const { response, buffer } = await this.#mirror.client.fetch(this.#brokerId, body);
-      const { outOfRange, hasBacklog } = this.#take(request, response, buffer);
+      const { outOfRange, hasBacklog } = this.#handleResponse(request, response, buffer);
       if (outOfRange.size > 0) await this.#findStarts(outOfRange);
       await earlier;
       return Math.max(response.throttleTimeMs, hasBacklog ? 0 : request.size / partitionsPerPauseMs);
     } catch (error) {
-      for (const { copier } of request.values()) this.#lose(copier, messageOf(error));
+      for (const { copier } of request.values()) this.#dropRoute(copier, messageOf(error));
       return retryMsMin;
     }
   }
@@ -112,8 +112,12 @@ export class FetchLoop {
     return { maxWaitMs, minBytes: 1, maxBytes, topics, forgottenTopicsData: [] };
   }
 
-  /** Releases the buffer. */
-  #take(request: Request, response: FetchResponse, buffer: BufferRef): { outOfRange: Request; hasBacklog: boolean } {
+  /** Passes each partition's batches to its copier, and releases the buffer. */
+  #handleResponse(
+    request: Request,
+    response: FetchResponse,
+    buffer: BufferRef,
+  ): { outOfRange: Request; hasBacklog: boolean } {
     const outOfRange: Request = new Map();
     const writes: Promise<void>[] = [];
     let hasBacklog = false;
@@ -127,7 +131,7 @@ export class FetchLoop {
           const { copier, cursor } = requested;
           if (fetched.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) outOfRange.set(key, requested);
           else if (fetched.errorCode !== ErrorCode.NONE)
-            this.#lose(copier, refusalOf(fetched.errorCode, copier.copiedPartition));
+            this.#dropRoute(copier, refusalOf(fetched.errorCode, copier.copiedPartition));
           else {
             this.#noteReceived(copier, fetched.records?.length ?? 0);
             const written = copier.take(cursor, fetched, buffer);
@@ -151,7 +155,7 @@ export class FetchLoop {
     this.#copiers.set(copier, sourceLeaderEpoch);
   }
 
-  /** A fetch with an error has no offsets, so the start needs a request of its own. */
+  /** Asks for the log start offsets of partitions whose fetch was out of range, because the error response does not include them. */
   async #findStarts(request: Request): Promise<void> {
     const topics = byTopic(request, ({ copier, sourceLeaderEpoch }) => ({
       partitionIndex: copier.partition.index,
@@ -168,11 +172,11 @@ export class FetchLoop {
         const requested = request.get(keyOf(name, partitionIndex));
         if (requested === undefined) continue;
         if (errorCode === ErrorCode.NONE) requested.copier.outOfRange(requested.cursor, offset);
-        else this.#lose(requested.copier, refusalOf(errorCode, requested.copier.copiedPartition));
+        else this.#dropRoute(requested.copier, refusalOf(errorCode, requested.copier.copiedPartition));
       }
   }
 
-  #lose(copier: PartitionCopier, problem: string): void {
+  #dropRoute(copier: PartitionCopier, problem: string): void {
     if (this.#copiers.has(copier)) this.#mirror.lostRoute(copier, problem);
   }
 }
@@ -197,7 +201,7 @@ interface TopicItems<Item> {
   readonly partitions: Item[];
 }
 
-/** Only successive partitions share an entry, because the source fills its response in this order. */
+/** Groups a request by topic. Only adjacent partitions share an entry, to keep the order in which the source fills its response. */
 function byTopic<Item>(request: Request, itemOf: (requested: Requested) => Item): TopicItems<Item>[] {
   const topics: TopicItems<Item>[] = [];
   for (const requested of request.values()) {

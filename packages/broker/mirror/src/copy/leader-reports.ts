@@ -31,9 +31,9 @@ function seal(context: CopyContext, copier: PartitionCopier): MirrorEndReport | 
   const { partition, mirror } = copier;
   if (mirror?.phase !== 'promoting' || !partition.isLeader) return undefined;
   const { log, topicId, index, leaderEpoch, highWatermark } = partition;
-  // A source that is gone no longer matters.
+  // The promotion needs no source, so an earlier fetch failure must not be reported any more.
   copier.clearFailure();
-  // The bucket may have copied records beyond the end of this log.
+  // Wait while the partition rejects markers, for example because the bucket may have records beyond the end of this log.
   if (partition.refusalOf('mirrorMarker') !== undefined) return undefined;
   if (log.state !== 'open') {
     copier.fail('The log of the leader takes no writes; see "ottla doctor".');

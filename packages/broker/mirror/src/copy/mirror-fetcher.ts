@@ -49,7 +49,7 @@ export class MirrorFetcher {
     for (const copier of copiers) if (!this.#routes.has(copier)) this.#unroute(copier);
   }
 
-  /** A broker that does not respond may still copy, so it lends nothing. Never rejects. */
+  /** Borrows the rate that the other brokers leave unused. One that does not respond may still copy, so it lends nothing. Never rejects. */
   async borrowRateIfDue(): Promise<void> {
     const { clock, peers } = this.#context;
     if (!this.#rate.tick(clock.monotonicMs())) return;
@@ -78,7 +78,7 @@ export class MirrorFetcher {
 
   async #route(copiers: readonly PartitionCopier[]): Promise<void> {
     this.#isRouting = true;
-    // Each reads its last batch meanwhile, and so knows its lag even if the source is gone.
+    // `next` makes each copier read its last batch, from whose timestamp it estimates its lag even if the source is gone.
     for (const copier of copiers) copier.next();
     try {
       this.#client ??= new SourceClient(this.#context, sourceConfigOf(this.#context, this.mirror), {
@@ -134,8 +134,8 @@ export class MirrorFetcher {
   #unroute(copier: PartitionCopier): void {
     this.#routes.get(copier)?.remove(copier);
     this.#routes.set(copier, undefined);
-    // Only its batches show that the source was reverted meanwhile, because it then uses a leader epoch a second time. The same goes for a
-    // topic that was created again in a source without topic ids.
+    // Compare the last batch again before the next fetch. A reverted source reuses leader epochs, so only its batches show that. Likewise
+    // for a topic that was created again in a source without topic ids.
     copier.forgetPosition();
   }
 }

@@ -69,13 +69,13 @@ export class PartitionCopier {
   #cursor: Cursor | undefined;
   #isReading = false;
   #isDeleting = false;
-  /** Only from responses that continue this log. */
+  /** The log start offset of the source, taken only from responses that continue this log. */
   #sourceStart = 0;
   /** The last stable offset of the previous response; -1 after a failure. */
   #sourceStableOffset = -1;
-  /** Of a batch near the end of the log; -1 if unknown. */
+  /** The timestamp of a batch near the end of the log, for `lagMs`; -1 if unknown. */
   #timestampMs = -1;
-  /** While this is set, nothing is fetched. The response that needed it was dropped, so that it holds no memory. */
+  /** A checkpoint that must be stored before the next append. Nothing is fetched meanwhile; the response that needed it was dropped. */
   #awaitedCheckpoint: MirrorCheckpoint | undefined;
   #failure: { readonly problem: string; readonly count: number; readonly retryAtMs: number } | undefined;
   /** Set from the decision to stop until the metadata has it. */
@@ -104,7 +104,9 @@ export class PartitionCopier {
     return this.#context.metadata.image().links.get(this.link)?.isPaused !== false;
   }
 
-  /** The configs of a mirror topic are those of its source. */
+  /**
+   * Whether the source is an Ottla whose topic allows no unclean elections. The mirror topic has the same configs, so they are read here.
+   */
   get #mayEndEpochEarly(): boolean {
     const image = this.#context.metadata.image();
     const own = configOf(image, { type: ConfigResourceType.topic, name: this.partition.topicName });
@@ -128,7 +130,7 @@ export class PartitionCopier {
     return this.#pendingStop?.reason ?? this.partition.refusalOf('mirror')?.message ?? this.#failure?.problem ?? '';
   }
 
-  /** A new leader has no earlier measurement. Until it has caught up once, the age of its last records stands in. */
+  /** The replication lag. A new leader has no measurement until it has caught up once, so it uses the age of its last records. */
   get lagMs(): number {
     const { clock } = this.#context;
     const measuredMs = this.lag.ms(this.partition.highWatermark, clock.monotonicMs());
@@ -231,7 +233,7 @@ export class PartitionCopier {
     return this.lag.hasCaughtUp && this.isCopying ? renewedCheckpoint(this.#checkpointFacts, lagMs) : undefined;
   }
 
-  /** The next response is compared with the metadata again, so a checkpoint without effect is repeated. */
+  /** Lets fetching resume. If the checkpoint has not reached the metadata, the next response asks for it again. */
   checkpointEnded(checkpoint: MirrorCheckpoint, failure: string | undefined): void {
     if (checkpoint !== this.#awaitedCheckpoint) return;
     this.#awaitedCheckpoint = undefined;
@@ -302,6 +304,7 @@ export class PartitionCopier {
   }
 
   /**
+   * Notes the source's offsets, and stops the copy if it has missed a transaction marker.
    * A copy that has caught up has the markers of all transactions below the source's last stable offset. That offset is from the previous
    * response, because the source need not read it at the same moment as its high watermark.
    */

@@ -1,8 +1,8 @@
-/** When the next request to the source may be sent. */
+/** Limits the rate at which a mirror fetches from its source. */
 import { assert } from '@ottla/base';
 import { fetchBytesMax, rateWindowMs } from '../limits.ts';
 
-/** The time whose bytes one request may ask for, and the most that an idle mirror saves up. */
+/** One request may ask for the bytes that the rate allows in this time. An idle mirror saves up no more than that. */
 const burstMs = 250;
 
 /**
@@ -53,7 +53,7 @@ export class RateLimit {
     return this.#spare === 0;
   }
 
-  /** Takes the spare rate of each other broker. Those without any borrow too. */
+  /** `spares` has the unused rate of each other broker. Their sum is divided between this broker and those that have none to spare. */
   borrow(spares: readonly number[]): void {
     const borrowers = 1 + spares.filter((spare) => spare === 0).length;
     this.#borrowed = spares.reduce((sum, spare) => sum + Math.min(spare, this.share), 0) / borrowers;

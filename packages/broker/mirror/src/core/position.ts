@@ -53,7 +53,7 @@ export interface CopyFacts {
   /** Whether the source is an Ottla, and the topic allows no unclean elections. */
   readonly mayEndEpochEarly?: boolean;
   readonly hasOpenTransactions: boolean;
-  /** Whether a replica may still have records of them. A reset of the producers would make those appear committed. */
+  /** Whether a replica may still have records of those open transactions. A producer reset would make them appear committed. */
   readonly hasUndecidedRecords: boolean;
   /** Whether the copy is so far behind that the source's compaction may have removed tombstones or markers ahead of it. */
   readonly mayMissTombstones: boolean;
@@ -82,7 +82,7 @@ export interface Append {
 
 export type Decision =
   | Append
-  /** The next batch is a reset by a source that is a mirror topic itself, and has skipped records. Ours must be deleted first, like its own. */
+  /** The next batch resets the producers, because the source is a mirror that has skipped records. Our undecided records must go first. */
   | { readonly kind: 'resetIsEarly' }
   /** The response had no room for this partition. */
   | { readonly kind: 'repeat' }
@@ -180,7 +180,7 @@ function withoutBatches({ position, endOffset }: CopyFacts, highWatermark: numbe
   return { kind: 'append', resetOffset, batches: noBatches, position: { kind: 'following', sourceEpoch: -1 } };
 }
 
-/** Reads the headers of the complete batches. It ends before a reset, which is judged by the transactions that are open then. */
+/** Scans the complete batches. It stops before a producer reset, which can be judged only after the batches before it are appended. */
 function scan(records: Uint8Array, endOffset: number): { bytes: number; lastEpochAt: number; hasGaps: boolean } {
   const found = { bytes: 0, lastEpochAt: 0, hasGaps: false };
   let expected = endOffset;

@@ -84,7 +84,7 @@ export function matching(pattern: string, names: readonly string[]): Set<string>
   }
 }
 
-/** The control characters that are no white space. */
+/** Stand-ins for non-ASCII characters in `asciiFor`: the control characters other than white space. */
 const spareCharacters = Array.from({ length: 32 }, (_, code) => String.fromCharCode(code)).filter((one) =>
   /\S/.test(one),
 );
@@ -110,11 +110,11 @@ export function chosenTopics(choice: Choice, names: readonly string[]): Set<stri
   );
 }
 
-/** The keys of a mirror's notes begin with these. Each note is stored before the change that it is about. */
+/** The prefixes of a mirror's notes, which are flags in the metadata. Each note is stored before the change that it is about. */
 export const Note = {
   /** With `aclKey`: the mirror has created this ACL, and may delete it. */
   acl: 'acl:',
-  /** With `aclKey`: both clusters had this right, but the mirror has not created it. So its revocation is only named. */
+  /** With `aclKey`: both clusters had this ACL, but the mirror has not created it. So its revocation is reported, and not copied. */
   commonAcl: 'common-acl:',
   /** With a name: the mirror writes this subject, and has set its mode. */
   subject: 'subject:',

@@ -66,7 +66,7 @@ export function lagOf({ partitions }: Observation): number {
   return partitions.reduce((sum, one) => sum + Math.max(0, (one.sourceEndOffset ?? 0) - (one.copiedEndOffset ?? 0)), 0);
 }
 
-/** The source ends the transaction of a stopped producer with one marker, which is no sign of a running one. */
+/** The partitions that got new records. One offset per open transaction does not count, because the source ends each with a marker. */
 function grownPartitions(before: Observation, now: Observation): string[] {
   const limits = new Map(
     before.partitions.map((one) => [one.key, (one.sourceEndOffset ?? Infinity) + one.openTransactions]),
@@ -98,7 +98,7 @@ function groupObstacle(before: Observation, now: Observation, ignoreMembers: boo
   if (active.length > 0 && !ignoreMembers)
     return `consumers of ${namesText(active)} still run at the source; stop them, or add --ignore-members if they read only other topics`;
   if (now.isPartial) return 'the offsets of some groups are not copied yet';
-  // Consumers that assign partitions themselves are no members.
+  // Consumers that assign their own partitions are not members, so only their commits reveal them.
   const committing = committingGroups(before, now);
   return committing.length === 0 ? undefined : `consumers of ${namesText(committing)} still commit at the source`;
 }

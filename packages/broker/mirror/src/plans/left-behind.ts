@@ -3,7 +3,7 @@ import { topicConfigDeclarations } from '@ottla/metadata-core';
 import { forMove, type Notice, remark, warning } from './notices.ts';
 import type { SourceTopic } from './plan-topics.ts';
 
-/** Kafka's protocol does not show this state. */
+/** Warnings about the state of an Ottla source that Kafka's protocol does not expose, so that a mirror cannot copy it. */
 export const leftAtOttla: readonly Notice[] = [
   warning(
     'source',
@@ -31,7 +31,7 @@ export function shareGroupNotice(groupId: string, isCopied: boolean): Notice {
   return isCopied ? { ...forMove(remark('group', groupId, copied)), ifForced } : ifForced;
 }
 
-/** Only Ottla describes this config, and it does so for every topic. */
+/** Whether the source is an Ottla, recognized by a config that only Ottla has, and reports for every topic. */
 export function isOfOttla({ configs }: SourceTopic): boolean {
   return (
     typeof configs !== 'string' &&

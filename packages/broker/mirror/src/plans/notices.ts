@@ -1,4 +1,4 @@
-/** How a mirror names what it does not copy, and how it refuses a request. */
+/** The notices that tell an operator what a mirror does not copy, and the error for a refused request. */
 import { ErrorCode, OttlaError } from '@ottla/base';
 import { namesShownMax, noticesPerKindMax } from './limits.ts';
 
@@ -6,7 +6,7 @@ export type NoticeKind = 'source' | 'topic' | 'config' | 'group' | 'acl' | 'user
 
 export interface Notice {
   readonly kind: NoticeKind;
-  /** Empty if the notice is about all things of its kind. */
+  /** The topic, group or other thing that the notice is about; empty if it is about all of its kind. */
   readonly name: string;
   readonly message: string;
   /** Whether records, offsets, rights or schemas are missing here until the cause is removed. */

@@ -30,7 +30,7 @@ export interface AclsPlan {
   readonly notices: readonly Notice[];
 }
 
-/** With these rights on the cluster, the administrators and brokers of the source would control this one. */
+/** Rights on the cluster that are never copied, because they would let the source's administrators and brokers control this cluster. */
 const administration: ReadonlySet<number> = new Set([
   AclOperation.all,
   AclOperation.alter,
@@ -108,21 +108,21 @@ export function onlyRevocations(image: MetadataImage, plan: AclsPlan, allowsWith
   return { ...plan, create, remove, forget: remove.map(aclKey), notices };
 }
 
-/** On the way back after a failover, this cluster has all older rights before the mirror exists. */
+/** Tracks the rights that both clusters have without the mirror having created them, as when mirroring back after a failover. */
 function commonRights(
   image: MetadataImage,
   mirror: MirrorState,
   wanted: readonly Acl[],
   atSource: ReadonlySet<string>,
 ): AclsPlan['common'] & { revoked: Acl[] } {
-  const known = noted(mirror, Note.commonAcl);
+  const notedKeys = noted(mirror, Note.commonAcl);
   const isOfOperator = (key: string): boolean => image.acls.has(key) && !mirror.notes.has(Note.acl + key);
   const noteOf = (key: string): string => Note.commonAcl + key;
   const keys = wanted.filter((acl) => !isDenial(acl)).map(aclKey);
   return {
-    add: keys.filter((key) => isOfOperator(key) && !known.has(key)).map(noteOf),
-    remove: [...known].filter((key) => !isOfOperator(key)).map(noteOf),
-    revoked: [...known]
+    add: keys.filter((key) => isOfOperator(key) && !notedKeys.has(key)).map(noteOf),
+    remove: [...notedKeys].filter((key) => !isOfOperator(key)).map(noteOf),
+    revoked: [...notedKeys]
       .filter((key) => isOfOperator(key) && !atSource.has(key))
       .flatMap((key) => image.acls.get(key) ?? []),
   };
@@ -132,7 +132,9 @@ export function isDenial({ permission }: Acl): boolean {
   return permission === AclPermission.deny;
 }
 
-/** "Allow on *" also covers a topic `salaries` that is not chosen, so it needs its "deny on salaries". */
+/**
+ * Adds the denials that limit a copied grant. "Allow on *" covers `salaries` even if that is not chosen, so it needs "deny on salaries".
+ */
 function withDenials(chosen: readonly Acl[], owned: readonly Acl[], source: readonly Acl[]): Acl[] {
   const keys = new Set(chosen.map(aclKey));
   const isUnchosen = (acl: Acl): boolean => !keys.has(aclKey(acl));
@@ -173,7 +175,7 @@ function isOfOneName({ pattern, resourceName }: Acl): boolean {
   return pattern === AclPattern.literal && resourceName !== wildcard;
 }
 
-/** Any user may be a member of a principal such as `Group:interns`. */
+/** Whether the ACL names a single user. False for `Group:interns`, of which any user may be a member. */
 function isOfOneUser({ principal }: Acl): boolean {
   return principal !== anyPrincipal && principal.startsWith('User:');
 }
@@ -261,12 +263,12 @@ export function aclText({ permission, principal, operation, resourceType, resour
 
 /** Kafka's API gives out no passwords and no hashes of them. */
 export function missingUsers(image: MetadataImage, acls: readonly Acl[], scramUsers: readonly string[]): Notice[] {
-  const known = new Set([...image.credentials.values()].map(({ user }) => user));
+  const localUsers = new Set([...image.credentials.values()].map(({ user }) => user));
   const withRights = acls
     .filter((acl) => isOfOneUser(acl) && !isDenial(acl))
     .map(({ principal }) => principal.slice('User:'.length));
   const withPassword = new Set(scramUsers);
-  const missing = [...new Set([...scramUsers, ...withRights])].filter((user) => !known.has(user));
+  const missing = [...new Set([...scramUsers, ...withRights])].filter((user) => !localUsers.has(user));
   return missing.sort().map((user) => {
     const message = withPassword.has(user)
       ? `the password of ${user} cannot be copied; set it with "ottla user create ${user}"`

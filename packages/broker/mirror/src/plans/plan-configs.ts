@@ -26,9 +26,9 @@ interface ConfigsPlan {
   readonly skipped: Map<string, string>;
 }
 
-/** These name brokers or a bucket of one cluster. */
+/** Configs that are never copied, because they refer to the brokers or the bucket of one cluster. */
 const ofOneCluster = /^(remote\.|local\.retention\.)|\.throttled\.replicas$/;
-/** These suit disks and do not change what clients see, so the defaults of the source's brokers are not copied. */
+/** Configs that tune storage, and do not change what clients see. They are copied only if they are set on the source's topic. */
 const tuning = /^(segment\.|flush\.|index\.|file\.|preallocate$)/;
 
 /** A topic that is compacted only by the default of its brokers must be compacted here too, so values in effect are compared. */

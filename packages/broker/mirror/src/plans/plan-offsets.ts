@@ -45,7 +45,7 @@ export interface OffsetsPlan {
   isComplete: boolean;
 }
 
-/** By group, those of the topics in which the mirror has copied its offsets. */
+/** For each group, those of `topics` in which the mirror has copied the group's offsets before. */
 export function copiedGroups(mirror: MirrorState, topics: ReadonlySet<string>): Map<string, Set<string>> {
   const groups = new Map<string, Set<string>>();
   for (const key of noted(mirror, Note.offsets)) {
@@ -57,7 +57,8 @@ export function copiedGroups(mirror: MirrorState, topics: ReadonlySet<string>): 
 }
 
 /**
- * A group at 90 gets 70 while the copy ends at 70. After a forced promotion, 90 would be out of range, or would skip the first 20 new
+ * Caps offsets at the end of the copy: a group at 90 gets 70 while the copy ends at 70. After a forced promotion, 90 would be out of range,
+ * or would skip the first 20 new
  * records. A later sync raises the offset. `copiedBefore` has the group's topics from `copiedGroups`.
  */
 export function planOffsets(

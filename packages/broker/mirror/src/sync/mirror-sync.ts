@@ -41,7 +41,7 @@ export class MirrorSync {
   #version = 0;
   #groupsSyncedMs: number | undefined;
   readonly #outage = { lastMs: Number.NEGATIVE_INFINITY };
-  /** The calls of `endRegistryReading`. */
+  /** Counts the calls of `endRegistryReading`. A reading that may be ended stops when this rises. */
   #endedReadings = 0;
   #isClosed = false;
 
@@ -67,7 +67,7 @@ export class MirrorSync {
     return this.#connection;
   }
 
-  /** Of the last run of each part. All parts report an unreachable source with the same words. */
+  /** The notices of each part's last run, without duplicates: all parts report an unreachable source with the same words. */
   get notices(): Notice[] {
     const all = [...this.#results.values()].flatMap(({ notices }) => notices);
     return [...new Map(all.map((notice) => [notice.message, notice])).values()];
@@ -87,7 +87,7 @@ export class MirrorSync {
     return this.#results.get(part)?.count ?? 0;
   }
 
-  /** The mirror or the coordinator may have changed. */
+  /** Restarts or stops the loops if the mirror or its coordinator has changed. */
   follow(): void {
     const { mirror } = this;
     const shouldRun = this.#isCoordinator && mirror.settings.has(choiceSetting);
@@ -106,17 +106,19 @@ export class MirrorSync {
       const version = this.#version;
       const result = await this.#run(part, isEnded).catch((error: unknown) => this.#failure(part, error));
       // An update closes the connection, which is no failure of the source.
-      if (version === this.#version && this.#isCoordinator && !isEnded()) this.#keep(part, result);
+      if (version === this.#version && this.#isCoordinator && !isEnded()) this.#storeResult(part, result);
       return result;
     });
   }
 
-  /** Clients stand still during a promotion, so it does not wait for a periodic reading. That ends before its next request. */
+  /**
+   * Cancels a periodic reading of the registry at its next request. Clients are stopped during a promotion, so it must not wait for one.
+   */
   endRegistryReading(): void {
     this.#endedReadings += 1;
   }
 
-  /** The offsets of groups need their topics. */
+  /** Runs each part once. Topics come before groups, because offsets can be stored only for topics that exist. */
   async syncAll(): Promise<void> {
     const cluster = async (): Promise<void> => {
       for (const part of ['access', 'topics', 'groups', 'promoted'] as const) await this.sync(part);
@@ -144,7 +146,7 @@ export class MirrorSync {
     this.endRegistryReading();
     await this.withoutImports(() => releaseSubjects(this.#context, this.mirror, 'unfollowed'));
     if (!isFinished(this.#context.metadata.image(), this.mirror)) return;
-    for (const part of this.#results.keys()) if (part !== 'promoted') this.#keep(part, nothing);
+    for (const part of this.#results.keys()) if (part !== 'promoted') this.#storeResult(part, nothing);
   }
 
   /** Waits for `work`, which must not reject, but at most this long. */
@@ -206,7 +208,7 @@ export class MirrorSync {
   }
 
   #failure(part: SyncPart, error: unknown): SyncResult {
-    // The registry is a separate server.
+    // A failure of the registry is no outage of the source's brokers, because it is a separate server.
     if (part !== 'schemas') this.#outage.lastMs = this.#context.clock.monotonicMs();
     // After a move or a disaster, the source is expected to be gone.
     const notice =
@@ -226,7 +228,7 @@ export class MirrorSync {
     });
   }
 
-  #keep(part: SyncPart, result: SyncResult): void {
+  #storeResult(part: SyncPart, result: SyncResult): void {
     const wasBlocked = this.#results.get(part)?.notices.some(({ blocks }) => blocks) === true;
     const problem = result.notices.find(({ blocks }) => blocks);
     if (problem !== undefined && !wasBlocked)

@@ -24,7 +24,7 @@ export function pacedGet({ httpGet, clock, timers }: RegistryPorts, requestsPerS
         gapMs = Math.max(gapMsMin, gapMs / 2);
       }
       if (response.status !== 429 || attempt === registryRefusalsMax) return response;
-      // The requests that were in flight together are refused together.
+      // Slow down only once for requests that were in flight together. Another of them has already started the pause.
       if (pauses > pausesBefore) continue;
       pauses += 1;
       gapMs = Math.min(1000, 2 * gapMs);

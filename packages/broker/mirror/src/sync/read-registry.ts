@@ -20,13 +20,13 @@ const knownConfigs = new Set([
   'validateNewSchemas',
 ]);
 
-/** For one reading. Its methods reject with a `MirrorError`. */
+/** Reads a registry once; use a new instance for each sync. Its methods reject with a `MirrorError`. */
 export class RegistryReader {
   requests = 0;
   readonly #httpGet: HttpGet;
   readonly #options: Parameters<HttpGet>[1];
   readonly #urls: readonly string[];
-  /** The first of `#urls` that responds. All requests go there, because another server may be behind it. */
+  /** The first of `#urls` that responds. All requests go there, because another server may lag behind this one. */
   #url = '';
   #chars = 0;
 
@@ -37,7 +37,7 @@ export class RegistryReader {
     this.#options = { authorization: authorizationOf(config), ca };
   }
 
-  /** With the deleted ones. */
+  /** The names of all subjects, including soft-deleted ones. Also picks the URL for the later requests. */
   async listSubjects(): Promise<string[]> {
     let failure: unknown;
     for (const url of this.#urls) {
@@ -99,7 +99,7 @@ export class RegistryReader {
     return { name, versions, config, unknownConfigs };
   }
 
-  /** Undefined if it does not exist. */
+  /** The parsed response; undefined for a 404. With `isKept`, its size counts towards `registryBytesMax`. */
   async #get<Body>(path: string, isValid: (body: unknown) => body is Body, isKept = true): Promise<Body | undefined> {
     this.requests += 1;
     const { status, body } = await this.#httpGet(this.#url + path, this.#options).catch((error: unknown) => {

@@ -7,7 +7,7 @@ import { partitionKey } from '../plans/plan-offsets.ts';
 import { planShare } from '../plans/plan-shares.ts';
 import { groupFailureOf, ifUnsupported, listTopics, readOffsets } from './read-source.ts';
 
-/** A text is the reason of a failure. */
+/** Resolves with a string, the reason, if the group cannot be read. */
 export async function readShare(
   source: SourceClient,
   nodeId: number,

@@ -26,7 +26,7 @@ export function ifUnsupported(error: unknown): undefined {
   throw error;
 }
 
-/** Default: all that the mirror's user may describe. */
+/** Lists these topics, or all that the mirror's user may describe. Internal topics are left out. */
 export async function listTopics(source: SourceClient, names?: readonly string[]): Promise<ListedTopic[]> {
   const { topics } = await source.metadata(names);
   const listed = topics.filter((topic): topic is ListedTopic => topic.name !== null && !topic.isInternal);

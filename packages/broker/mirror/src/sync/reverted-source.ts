@@ -13,7 +13,7 @@ import { isCopyOf } from '../plans/plan-topics.ts';
 import { listTopics, readOffsets } from './read-source.ts';
 import type { SyncRun } from './sync-run.ts';
 
-/** Call it after the reading of the source. `described` saves a call if the caller has just asked the leaders of the copies. */
+/** A blocker if the source is or may be reverted. Call it after reading the source. `described` is a fresh result of `describeCopies`. */
 export async function whyNotFollowed(run: SyncRun, described?: readonly PartitionCopy[]): Promise<Notice | undefined> {
   const { context, source, mirror, isCheck } = run;
   if (isCheck) return undefined;
@@ -39,7 +39,7 @@ export async function whyNotFollowed(run: SyncRun, described?: readonly Partitio
   const diverged = witnessesOf(run)
     .filter(({ mirror }) => mirror.phase === 'stopped' && hasDiverged(mirror.reason))
     .map((topic) => topic.name);
-  // Producers may refill these partitions at any moment, and the wait below must then begin.
+  // Count this as an outage, so that `whileStarting` still waits if producers refill these partitions.
   if (shorter.length > 0 && run.outage !== undefined) run.outage.lastMs = context.clock.monotonicMs();
   if (shorter.length + diverged.length > 0) return revertedNotice(name, [...new Set([...shorter, ...diverged])].sort());
   const unreported = compared.filter((copy) => sourceEndOf(copy) === undefined).length;
@@ -60,7 +60,7 @@ function witnessesOf({ context, mirror, topicsAtStart = [] }: SyncRun): readonly
   return [...topicsAtStart, ...topicsOfMirror(context.metadata.image(), mirror().name)];
 }
 
-/** A source that has just started lists its ACLs before its partitions have leaders, and those that show a revert may be the last ones. */
+/** Blocks changes for `sourceStartMsMax` after an outage. A restarted source lists its ACLs before its partitions can show a revert. */
 function whileStarting({ context, outage }: SyncRun, hasNoLeaders: boolean, awaited: string): Notice | undefined {
   const nowMs = context.clock.monotonicMs();
   if (hasNoLeaders && outage !== undefined) outage.lastMs = nowMs;

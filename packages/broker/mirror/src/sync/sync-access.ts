@@ -11,7 +11,7 @@ import { whyNotFollowed } from './reverted-source.ts';
 import { changeNotes, chunksOf, errorOf } from './sync-context.ts';
 import type { SyncResult, SyncRun } from './sync-run.ts';
 
-/** Kafka's number for "any" is 1. */
+/** A DescribeAcls filter that matches all ACLs. Kafka's number for "any" is 1. */
 const everyAcl = {
   resourceTypeFilter: 1,
   resourceNameFilter: null,
@@ -46,7 +46,7 @@ export async function unfollowedAcls(run: SyncRun): Promise<Notice[]> {
   return result.notices.filter(({ warns }) => warns);
 }
 
-/** ACLs that cannot be read are not deleted here. */
+/** Makes this cluster's ACLs follow the source. If those of the source cannot be read, none is deleted here. */
 async function syncAcls(run: SyncRun): Promise<Pick<AclsPlan, 'wanted' | 'notices'>> {
   const { context, source, mirror, config } = run;
   const without = (...messages: string[]): Pick<AclsPlan, 'wanted' | 'notices'> => ({
@@ -68,7 +68,7 @@ async function syncAcls(run: SyncRun): Promise<Pick<AclsPlan, 'wanted' | 'notice
     );
   if (response.errorCode !== ErrorCode.NONE)
     throw new MirrorError(`the ACLs cannot be read: ${responseText(response.errorCode)}`);
-  // The plan checks the numbers.
+  // The cast is safe, because `planAcls` validates the numeric fields.
   const acls = response.resources.flatMap(({ resourceType, resourceName, patternType: pattern, acls: entries }) =>
     entries.map(
       ({ principal, host, operation, permissionType: permission }) =>
@@ -92,7 +92,7 @@ async function syncAcls(run: SyncRun): Promise<Pick<AclsPlan, 'wanted' | 'notice
   return { wanted: plan.wanted, notices };
 }
 
-/** A reverted source also lacks the rights that were granted after its snapshot. The log names them, so that they can be granted again. */
+/** Applies only the revocations of a plan. Each is logged, because a reverted source also lacks rights that should be granted again. */
 async function revoke(run: SyncRun, plan: AclsPlan): Promise<readonly Notice[]> {
   const { metadata, services, logger } = run.context;
   const revocations = onlyRevocations(metadata.image(), plan, services.acls.allowsWithoutAcls);
@@ -138,7 +138,7 @@ async function hiddenGroups({ source, mirror }: SyncRun): Promise<Notice[]> {
   return [warning('group', '', message)];
 }
 
-/** A quota is a share of one broker, so the source's numbers need not suit this cluster. */
+/** Lists the source's quotas that are missing here. They are not copied, because a limit per broker need not suit this cluster. */
 async function missingQuotas({ context, source }: SyncRun): Promise<Notice[]> {
   const response = await source
     .request('any', 'DescribeClientQuotas', { components: [], strict: false })

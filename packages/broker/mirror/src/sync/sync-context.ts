@@ -18,7 +18,7 @@ export interface SyncContext extends MirrorContext {
   readonly describeCopies: (link: string) => Promise<readonly PartitionCopy[]>;
 }
 
-/** Like the other functions here, it rejects with a `MirrorError`. */
+/** Commits a metadata command. Like the other functions here, it rejects with a `MirrorError`. */
 export async function submit<Command extends MetadataCommand>(
   { metadata }: SyncContext,
   command: Command,

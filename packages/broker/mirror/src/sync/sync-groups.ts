@@ -24,7 +24,7 @@ import type { SyncResult, SyncRun } from './sync-run.ts';
 
 interface SyncedGroups extends SyncResult {
   readonly groups: readonly SourceGroup[];
-  /** The offsets were limited to the ends of these. */
+  /** The copied partitions, at whose end offsets the groups' offsets were capped. */
   readonly copies: readonly PartitionCopy[];
   /** The groups that were used here, and have other offsets than at the source. */
   readonly diverged: readonly string[];
@@ -161,7 +161,7 @@ export async function storeOffsets(
   });
 }
 
-/** A group with another position in a topic has read it here. The position of the source would make it repeat that work. */
+/** Sets a share group's missing positions. It keeps those that it has: it has read those partitions here, and would repeat that work. */
 async function storeSharePositions(
   { queues: { groups } }: SyncContext['services'],
   { groupId, validateOnly }: StoreMirroredOffsetsRequest,

@@ -43,7 +43,7 @@ export class DiskReporter {
     });
   }
 
-  /** The first change contains everything, and begins the reports. */
+  /** Applies a change of the metadata. The first one contains everything, and starts the periodic reports. */
   follow({ configs, brokers }: MetadataDelta): void {
     const { metadata, defaults, nodeId } = this.#options;
     const arrivals = brokers.filter(({ before, after }) => isActive(after) && !isActive(before));
@@ -69,11 +69,13 @@ export class DiskReporter {
     void this.#report().finally(() => (this.#isReporting = false));
   }
 
-  /** The files of a removed replica must be gone first. Otherwise they would count as other files, and another replica would move. */
+  /**
+   * Sends one report. It waits until removed replicas are deleted, or their files would count as used space, and another one would move.
+   */
   async #report(): Promise<void> {
     const { metadata, nodeId, version, logsSettled, reserveBytes } = this.#options;
     const image = metadata.image();
-    // A single broker has no other for its replicas, and may have a million partitions.
+    // A single broker reports nothing: its replicas have nowhere to move, and it may have a million partitions.
     if (image.brokers.size < 2 || !hasCapability(image, 'balancer') || !isActive(image.brokers.get(nodeId))) return;
     await logsSettled();
     const topics = await reportedTopics(this.#options);

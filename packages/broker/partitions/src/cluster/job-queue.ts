@@ -7,13 +7,14 @@ import { logsOpenedAtOnceMax, logsOpenedPerTurnMax } from '../limits.ts';
 export class JobQueue {
   readonly #waiting: (() => Promise<void>)[] = [];
   /** The numbers of the running jobs. Jobs start in the order of their numbers. */
-  readonly #numbers = new Set<number>();
+  readonly #runningNumbers = new Set<number>();
   readonly #soon: (task: () => void) => void;
-  #added = 0;
-  #begun = 0;
+  #addedCount = 0;
+  #begunCount = 0;
   #begunThisTurn = 0;
-  #idle: (() => void)[] = [];
-  #through: { readonly below: number; readonly resolve: () => void }[] = [];
+  #idleWaiters: (() => void)[] = [];
+  /** The callers of `whenThrough`. Each waits for the jobs whose numbers are less than `below`. */
+  #throughWaiters: { readonly below: number; readonly resolve: () => void }[] = [];
 
   /** `soon` runs a task in a later turn of the event loop. */
   constructor(soon: (task: () => void) => void) {
@@ -21,11 +22,11 @@ export class JobQueue {
   }
 
   get isIdle(): boolean {
-    return this.#numbers.size === 0 && this.#waiting.length === 0;
+    return this.#runningNumbers.size === 0 && this.#waiting.length === 0;
   }
 
   add(job: () => Promise<void>): void {
-    this.#added += 1;
+    this.#addedCount += 1;
     this.#waiting.push(job);
     this.#next();
   }
@@ -34,7 +35,7 @@ export class JobQueue {
   whenIdle(): Promise<void> {
     if (this.isIdle) return Promise.resolve();
     return new Promise((resolve) => {
-      this.#idle.push(resolve);
+      this.#idleWaiters.push(resolve);
     });
   }
 
@@ -42,26 +43,26 @@ export class JobQueue {
   whenThrough(): Promise<void> {
     if (this.isIdle) return Promise.resolve();
     return new Promise((resolve) => {
-      this.#through.push({ below: this.#added, resolve });
+      this.#throughWaiters.push({ below: this.#addedCount, resolve });
     });
   }
 
   #next(): void {
-    while (this.#numbers.size < logsOpenedAtOnceMax && this.#begunThisTurn < logsOpenedPerTurnMax) {
+    while (this.#runningNumbers.size < logsOpenedAtOnceMax && this.#begunThisTurn < logsOpenedPerTurnMax) {
       const job = this.#waiting.shift();
       if (job === undefined) break;
       this.#begin(job);
     }
     if (!this.isIdle) return;
-    const idle = this.#idle;
-    this.#idle = [];
+    const idle = this.#idleWaiters;
+    this.#idleWaiters = [];
     for (const resolve of idle) resolve();
   }
 
   #begin(job: () => Promise<void>): void {
-    const number = this.#begun;
-    this.#begun += 1;
-    this.#numbers.add(number);
+    const number = this.#begunCount;
+    this.#begunCount += 1;
+    this.#runningNumbers.add(number);
     this.#begunThisTurn += 1;
     if (this.#begunThisTurn === 1) {
       this.#soon(() => {
@@ -70,17 +71,17 @@ export class JobQueue {
       });
     }
     void job().finally(() => {
-      this.#numbers.delete(number);
+      this.#runningNumbers.delete(number);
       this.#notifyThrough();
       this.#next();
     });
   }
 
   #notifyThrough(): void {
-    if (this.#through.length === 0) return;
-    const first = Math.min(this.#begun, ...this.#numbers);
-    const due = this.#through.filter(({ below }) => below <= first);
-    this.#through = this.#through.filter(({ below }) => below > first);
+    if (this.#throughWaiters.length === 0) return;
+    const first = Math.min(this.#begunCount, ...this.#runningNumbers);
+    const due = this.#throughWaiters.filter(({ below }) => below <= first);
+    this.#throughWaiters = this.#throughWaiters.filter(({ below }) => below > first);
     for (const { resolve } of due) resolve();
   }
 }

@@ -69,7 +69,7 @@ export class MetadataPublisher {
     this.#hasImage = true;
     if (delta.deletedTopics !== undefined) this.#removeDeletedMeanwhile(image);
     this.#removeTopics(delta.topicsDeleted.map(({ id }) => id));
-    for (const change of delta.partitions) this.#takeUp(change, image);
+    for (const change of delta.partitions) this.#applyPartitionChange(change, image);
     if (delta.standby !== undefined) this.#followSite(delta.standby, image);
     this.#configure(delta, image);
     this.#updateAccess(delta, image);
@@ -209,7 +209,7 @@ export class MetadataPublisher {
     );
   }
 
-  #takeUp(change: PartitionChange, image: MetadataImage): void {
+  #applyPartitionChange(change: PartitionChange, image: MetadataImage): void {
     const { topicId, topicName, index, after } = change;
     if (!image.topics.has(topicId)) return;
     const partition = this.#context.partitions.get(topicId, index);

@@ -22,7 +22,7 @@ interface Entry extends LogName {
   readonly isDamaged: boolean;
 }
 
-/** Without empty logs and former replicas. If too many remain, it has the damaged ones and the largest. */
+/** The logs to report, by topic, without empty ones and former replicas. If too many remain, it keeps the damaged ones and the largest. */
 export async function reportedTopics({
   nodeId,
   metadata,

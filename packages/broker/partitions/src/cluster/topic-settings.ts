@@ -130,6 +130,7 @@ function tiersOf(config: TopicConfig): LogSettings['tiers'] {
   const uploads = !config.remoteLogCopyDisable;
   const local = (own: number, configured: number): number => {
     const total = config.cleanupPolicy.includes('delete') ? configured : -1;
+    // As in Kafka, -2 means that the local retention equals the total one, and -1 means no limit.
     return own === -2 || !uploads ? total : own;
   };
   const retentionMs = local(config.localRetentionMs, config.retentionMs);

@@ -14,7 +14,7 @@ interface Waiting {
 const ringLength = 8;
 
 export class AppendWaiters {
-  /** A waiter is at the remainder of its id, until a later one moves it to `#displaced`. */
+  /** A waiter is at the index `id % ringLength`, until a later one with that index moves it to `#displaced`. */
   readonly #ring: (Waiting | undefined)[] = [];
   #displaced: Map<WaitId, Waiting> | undefined;
   #lastWait = 0;
@@ -37,7 +37,7 @@ export class AppendWaiters {
     return wait;
   }
 
-  /** Undefined if it was taken before. */
+  /** Removes and returns a waiter; undefined if it was removed before. */
   take(wait: WaitId): Waiting | undefined {
     let found = this.#ring[wait % ringLength];
     if (found?.wait === wait) this.#ring[wait % ringLength] = undefined;

@@ -98,7 +98,7 @@ export class Partition implements LogListener, LogOwner, WriteFacts {
     return this.#state;
   }
 
-  /** Another replica leads then, if there is one, and this one is copied again (`ReplicaRepairs`). */
+  /** Whether the log is damaged. Another replica then leads, if there is one, and this one is copied again (`ReplicaRepairs`). */
   get isDamaged(): boolean {
     return this.log.damage !== undefined;
   }
@@ -212,7 +212,7 @@ export class Partition implements LogListener, LogOwner, WriteFacts {
     this.#leading.step({ kind: 'held', cutEnd });
   }
 
-  /** Undefined unless this broker has led since `hold`. Each call of that makes a new `id`. `isAtCut`: nothing beyond the cut is committed. */
+  /** The running hold, if this broker has led since `hold`. Each hold has its own `id`. `isAtCut`: nothing beyond the cut is committed. */
   get currentHold(): { readonly id: object; readonly isAtCut: boolean } | undefined {
     const { state } = this.#leading;
     return state?.hold && { id: state.hold, isAtCut: isHeldAtCut(state) };
@@ -280,7 +280,7 @@ export class Partition implements LogListener, LogOwner, WriteFacts {
     const gatherBytes = replicas.length > 1 ? write.gatherBytes : 0;
     const options = { leaderEpoch, origin, nowMs, arrivedMs, bufferRef, recordTimes, keepsSequence, gatherBytes };
     const outcome = this.log.append(batches, options);
-    // That origin makes the log forget that it leads.
+    // An append as `replica` makes the log forget that it leads, so start the epoch again.
     if (origin === 'replica') this.log.startEpoch(leaderEpoch);
     if (outcome.kind === 'refused') return outcome;
     if (outcome.kind === 'appended') {
@@ -331,7 +331,7 @@ export class Partition implements LogListener, LogOwner, WriteFacts {
     return this.tiers?.archive;
   }
 
-  /** Followers delete with their leader. Without new records, nothing else would tell them. */
+  /** Passes the new start offset on to the followers, which delete with their leader. Without new records, nothing else would tell them. */
   onStartMoved(): void {
     const { startOffset } = this.log;
     if (this.#leading.state !== undefined && startOffset > this.#leading.state.logStart)
@@ -374,12 +374,12 @@ export class Partition implements LogListener, LogOwner, WriteFacts {
   }
 
   onRolledBack(endOffset: Offset, _error: Error): void {
-    this.#giveUp(endOffset);
+    this.#onAppendsLost(endOffset);
     this.#leading.replicas?.rolledBack(endOffset);
   }
 
   onFailed(endOffset: Offset, _error: Error): void {
-    this.#giveUp(endOffset);
+    this.#onAppendsLost(endOffset);
   }
 
   /** A follower ends its subscription at once, so that the leader sends no more clients here. */
@@ -387,7 +387,7 @@ export class Partition implements LogListener, LogOwner, WriteFacts {
     this.#following?.reportRange();
   }
 
-  #giveUp(endOffset: Offset): void {
+  #onAppendsLost(endOffset: Offset): void {
     if (this.#leading.state !== undefined)
       this.#leading.step({ kind: 'rolledBack', endOffset, code: Code.KAFKA_STORAGE_ERROR });
     else this.#following?.reportRange();

@@ -12,7 +12,7 @@ export interface MovedPartition {
 }
 
 interface Growth {
-  /** The end or the cancellation of a move begins a new one. */
+  /** The leader epoch of the move. Its end or cancellation begins a new epoch, which resets the credit. */
   readonly leaderEpoch: number;
   readonly sizeBytes: number;
   readonly measuredAtMs: number;

@@ -77,7 +77,7 @@ export class HandOvers {
     // Below that level the metadata does not wait for the leader, so the proposal that ends a move must wait.
     if (isRequested && !hasCapability(image, 'handOvers')) return isComplete ? { isr } : undefined;
     if (isRequested && isComplete) return { isr, isHandedOver: true };
-    // A single replica keeps records with acks=1 through a power loss. Its copy on this host could be elected afterwards, so it joins only with all.
+    // A copy on this host joins a single replica only once it has all acks=1 records, because it could be elected after a power loss.
     if (isRequested && state.isr.length === 1 && hostCountOf(image, isr) === 1) return undefined;
     const confirmsMove = !isRequested && awaitsMoveEnd(state);
     return next !== undefined || state.recovering || confirmsMove ? { isr } : undefined;

@@ -247,7 +247,7 @@ export class LeaderStream implements ReplicaLink {
     this.#channel = this.#options.connect(this.#address);
     const handler: RpcStreamHandler<ReplicateResponse> = {
       message: (response, bufferRef) => {
-        if (this.#stream === stream) this.#take(response, bufferRef);
+        if (this.#stream === stream) this.#onResponse(response, bufferRef);
       },
       drained: () => undefined,
       ended: () => {
@@ -272,9 +272,9 @@ export class LeaderStream implements ReplicaLink {
     });
   }
 
-  #take(response: ReplicateResponse, bufferRef: BufferRef | undefined): void {
+  #onResponse(response: ReplicateResponse, bufferRef: BufferRef | undefined): void {
     const { welcome, batches, progress, divergences, refusals } = response;
-    if (welcome !== undefined) this.#welcomed(welcome.clusterId, welcome.nodeId);
+    if (welcome !== undefined) this.#onWelcome(welcome.clusterId, welcome.nodeId);
     for (const item of progress) this.#subscribed.get(item.subscription)?.progressed(item);
     for (const item of batches) {
       const replica = this.#subscribed.get(item.subscription);
@@ -282,19 +282,22 @@ export class LeaderStream implements ReplicaLink {
       else replica.take(item, bufferRef);
     }
     for (const { subscription, leaderEpoch, endOffset } of divergences)
-      void this.#ended(subscription)?.diverged({ leaderEpoch: leaderEpoch as never, endOffset: endOffset as Offset });
-    for (const { subscription, code } of refusals) this.#ended(subscription)?.refused(code as never);
+      void this.#removeSubscription(subscription)?.diverged({
+        leaderEpoch: leaderEpoch as never,
+        endOffset: endOffset as Offset,
+      });
+    for (const { subscription, code } of refusals) this.#removeSubscription(subscription)?.refused(code as never);
   }
 
-  /** The leader has ended this subscription. */
-  #ended(id: number): FollowedReplica | undefined {
+  /** Forgets a subscription that the leader has ended, and returns its replica. */
+  #removeSubscription(id: number): FollowedReplica | undefined {
     const replica = this.#subscribed.get(id);
     this.#subscribed.delete(id);
     this.#durable.delete(id);
     return replica;
   }
 
-  #welcomed(clusterId: string, nodeId: number): void {
+  #onWelcome(clusterId: string, nodeId: number): void {
     if (this.#phase !== 'opening') return;
     if (clusterId !== this.#address?.hello.clusterId || nodeId !== this.to) {
       this.#fail(new RpcError('failedPrecondition', `node ${nodeId} of cluster ${clusterId} responded instead`));

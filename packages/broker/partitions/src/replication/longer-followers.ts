@@ -24,7 +24,7 @@ interface FoundLog extends ReplicaEnd {
   successor?: FollowerIdentity & { readonly leaderEpoch: LeaderEpoch };
 }
 
-/** Each high watermark is above its end. */
+/** Marks a log as accepted: every high watermark is above its end of -1, so `#unconfirmed` never returns it. */
 const accepted = { endOffset: -1, lastEpoch: -1, removedTombstonesEnd: 0 } as FoundLog;
 
 export class LongerFollowers {
@@ -74,7 +74,7 @@ export class LongerFollowers {
     return this.#isInService(successor) && this.#unconfirmed(partition) !== undefined ? successor : undefined;
   }
 
-  /** Undefined once a leader has accepted the log, or it has new committed records. */
+  /** The log as it was at the start of this process; undefined once a leader has accepted it, or it has new committed records. */
   #unconfirmed(partition: Partition): FoundLog | undefined {
     // The leader of a standby has cut its log back on purpose. That also holds after the promotion.
     if (partition.mode.kind === 'standby' && partition.log.rewinds > 0) this.#found.set(partition, accepted);

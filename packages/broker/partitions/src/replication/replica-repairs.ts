@@ -141,7 +141,7 @@ export class ReplicaRepairs {
     if (replaceLog(replica.topicId, replica.partition)) this.#copyPauses.set(keyOf(replica), nowMs() + repairPauseMs);
   }
 
-  /** One copy at a time, because it is read as a whole. */
+  /** Compares a finished copy with its old files. Only one is verified at a time, because all of it is read. */
   #verify(log: SetAsideLog): void {
     if (this.#isVerifying || this.#differing.has(log) || this.#verifyPauses.has(keyOf(log))) return;
     const { partitions, nodeId } = this.#options;

@@ -98,7 +98,7 @@ export class ReplicationThrottle {
   #moveRate(broker: BrokerId = this.#options.nodeId): number {
     const { image, defaults } = this.#options;
     const rate = (): number => balancerSettings(image(), defaults).bytesPerSecond * hostShareOf(image(), broker);
-    return known(this.#rates, `balancer ${broker}`, rate);
+    return cached(this.#rates, `balancer ${broker}`, rate);
   }
 
   #limitsOf(partition: ThrottledPartition, follower: BrokerId): readonly Limit[] {
@@ -118,25 +118,27 @@ export class ReplicationThrottle {
   /** The rate of a broker if its replica of the partition is throttled; otherwise infinite. */
   #rateOf({ topicName: topic, index }: ThrottledPartition, side: ReplicationSide, node: NodeDefaults): number {
     const { image } = this.#options;
-    const rate = known(this.#rates, `${side} ${node.brokerId}`, () => throttledRateOf(image(), side, node));
+    const rate = cached(this.#rates, `${side} ${node.brokerId}`, () => throttledRateOf(image(), side, node));
     if (rate === Number.POSITIVE_INFINITY) return rate;
-    const replicas = known(this.#replicas, `${side} ${topic}`, () =>
+    const replicas = cached(this.#replicas, `${side} ${topic}`, () =>
       throttledReplicasOf(image(), side, { topic, node }),
     );
     return isThrottled(replicas, index, node.brokerId) ? rate : Number.POSITIVE_INFINITY;
   }
 
   #windowOf(follower: BrokerId): RateWindow {
-    return known(this.#followers, follower, () => new RateWindow(shape));
+    return cached(this.#followers, follower, () => new RateWindow(shape));
   }
 }
 
-/** Not only for new replicas: a move that lowers the replication factor waits for old ones that lag. */
+/**
+ * Whether a throttled copy is part of a move. Old replicas count too: a move that lowers the replication factor waits for those that lag.
+ */
 function isThrottledMove({ state }: ThrottledPartition, limits: readonly Limit[]): boolean {
   return limits.length > 0 && state.reassignment !== undefined;
 }
 
-function known<Key, Value>(values: Map<Key, Value>, key: Key, make: () => Value): Value {
+function cached<Key, Value>(values: Map<Key, Value>, key: Key, make: () => Value): Value {
   const found = values.get(key);
   if (found !== undefined) return found;
   const made = make();

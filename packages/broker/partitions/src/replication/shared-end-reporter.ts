@@ -1,4 +1,6 @@
-/** After a start from copies, reports where the logs that this broker leads had ended. Stored positions are valid up to there. */
+/**
+ * After a cluster starts from disk copies, reports where the logs led here ended in them. Clients' stored positions are valid up to there.
+ */
 import { awaitsSharedEnd, type LeaderEpoch, type Repeater, repeat, untilWoken } from '@ottla/base';
 import {
   itemsPerCommandMax,
@@ -45,7 +47,9 @@ export class SharedEndReporter {
   }
 }
 
-/** Kafka clients and schedules may have written already. Their records have epochs of this generation: 1,000,007 follows 7. */
+/**
+ * The end of the records from before this start. Later ones may exist, and have epochs of the new generation, such as 1,000,007 after 7.
+ */
 function sharedEndOf({ topicId, index, leaderEpoch, log }: Partition): SharedEnd {
   const firstEpoch = leaderEpoch - (leaderEpoch % leaderEpochsPerGeneration);
   const { endOffset } = log.endOffsetForEpoch((firstEpoch - 1) as LeaderEpoch);

@@ -47,7 +47,7 @@ export function mayHaveMore(follower: ReplicaEnd, leader: ReplicaEnd): boolean {
   return follower.endOffset > leader.endOffset || (leader.lastEpoch >= 0 && follower.lastEpoch > leader.lastEpoch);
 }
 
-/** An epoch in which this log got no record does not count, because the leader may not know it. */
+/** The end that a follower reports. An epoch in which this log got no record does not count, because the leader may not know it. */
 export function replicaEndOf(log: EpochHistory): ReplicaEnd {
   const { startOffset, endOffset, removedTombstonesEnd } = log;
   const lastEpoch = endOffset > startOffset ? log.epochOfOffset((endOffset - 1) as Offset) : noEpoch;

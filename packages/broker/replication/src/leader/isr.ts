@@ -185,7 +185,7 @@ function isInSync(
   return nowMs - contact.caughtUpMs <= limits.lagMsMax && !isStuck(leader, contact, replica);
 }
 
-/** A follower without space is in sync while nobody writes. It gets no further records, so others must not wait for it. */
+/** Whether a follower has no space and is behind. It gets no further records, so commits must not wait for it. */
 function isStuck(leader: LeaderState, { lacksSpace }: FollowerContact, follower: BrokerId): boolean {
   return lacksSpace && (leader.followerDurable.get(follower) ?? 0) < leader.logEnd;
 }

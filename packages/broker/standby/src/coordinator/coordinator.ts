@@ -16,9 +16,11 @@ import { Following } from './following.ts';
 import { Round } from './round.ts';
 import { adoptPromotionPoint, endDrill, finishReturn, promote, startDrill } from './transitions.ts';
 
-/** It lasts for one phase, or until another broker coordinates. */
+/**
+ * Runs the site's rounds, and exchanges reports with the other site. An instance lasts for one phase, or until another broker takes over.
+ */
 export class Coordinator {
-  /** Monotonic time. */
+  /** When this instance was created, on the monotonic clock. */
   readonly beganMs: number;
   readonly #context: StandbyContext;
   readonly #client: SiteClient;
@@ -120,7 +122,7 @@ export class Coordinator {
 class InterruptionLog {
   readonly #log: ThrottledLog;
   readonly #event: string;
-  #ended: { readonly endMs: number; readonly durationMs: number }[] = [];
+  #pastInterruptions: { readonly endMs: number; readonly durationMs: number }[] = [];
   /** Set from a failure until the next success. */
   #sinceMs: number | undefined;
 
@@ -133,15 +135,15 @@ class InterruptionLog {
     this.#log.warn('lasting', this.#event, fields, retryGraceMs);
     if (this.#sinceMs !== undefined) return;
     this.#sinceMs = startMs;
-    this.#ended = this.#ended.filter(({ endMs }) => startMs - endMs < interruptionWindowMs);
-    if (this.#ended.reduce((sum, { durationMs }) => sum + durationMs, 0) > interruptedMsMax)
-      this.#log.warn('repeated', this.#event, { ...fields, interruptions: this.#ended.length + 1 });
+    this.#pastInterruptions = this.#pastInterruptions.filter(({ endMs }) => startMs - endMs < interruptionWindowMs);
+    if (this.#pastInterruptions.reduce((sum, { durationMs }) => sum + durationMs, 0) > interruptedMsMax)
+      this.#log.warn('repeated', this.#event, { ...fields, interruptions: this.#pastInterruptions.length + 1 });
   }
 
   succeeded(startMs: number): void {
     if (this.#sinceMs === undefined) return;
     // A long outage has had its own warning, and must not turn the next restart into one.
-    this.#ended.push({ endMs: startMs, durationMs: Math.min(retryGraceMs, startMs - this.#sinceMs) });
+    this.#pastInterruptions.push({ endMs: startMs, durationMs: Math.min(retryGraceMs, startMs - this.#sinceMs) });
     this.#sinceMs = undefined;
     this.#log.forget('lasting');
   }

@@ -1,4 +1,4 @@
-/** What a standby adds to the hold of one broker of the primary. */
+/** Registers how a broker of the primary reports its offsets while it holds back acknowledgements for a standby's recovery point. */
 import { pollUntil } from '@ottla/base';
 import { type Partition, type PointKind, pointCutOf } from '@ottla/partitions';
 import { PointPurpose } from '@ottla/rpc';
@@ -27,12 +27,12 @@ function ledPartitions({ partitions }: StandbyContext): Partition[] {
 }
 
 function cutsOf(led: readonly Partition[]): ReturnType<PointKind['cuts']> {
-  // The next point of a standby comes within a second, so it does not replace a backup point.
+  // Give way to another hold, such as that of a backup. The standby asks again within a second.
   if (led.some(({ currentHold }) => currentHold !== undefined)) return 'it is held for another point';
   return new Map(led.map((partition) => [partition, pointCutOf(partition)]));
 }
 
-/** The appends from before the site was closed need a moment. */
+/** Waits until the appends from before the site was closed are committed. */
 async function drain(context: StandbyContext): Promise<undefined> {
   await context.metadata.caughtUp();
   await pollUntil(context, { intervalMs: pollMs, timeoutMs: pointHoldMsMax }, () =>

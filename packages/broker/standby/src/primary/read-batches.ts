@@ -27,7 +27,7 @@ const nothing = { batches: new Uint8Array(), removedTombstonesEnd: 0, problem: '
 const deleted = { problem: 'records of the point were deleted before their copy' };
 const moved = { problem: 'it has another leader since the point' };
 
-/** It never waits for the standby, because `readBytesMax` bounds what the stream must queue. */
+/** Streams the requested batches. It ignores backpressure, because `readBytesMax` bounds what the stream must queue. */
 export async function sendBatches(
   context: StandbyContext,
   reads: readonly SiteRead[],
@@ -58,7 +58,7 @@ function leads(partition: Partition | undefined, cut: SiteCut): partition is Par
   return partition?.isLeader === true && partition.leaderEpoch === cut.leaderEpoch;
 }
 
-/** At least one. Each continues the one before. */
+/** Yields the batches of one partition in order, or the reason why there are none. It always yields at least one piece. */
 async function* piecesOf(
   context: StandbyContext,
   copy: SiteRead,
@@ -104,7 +104,7 @@ async function* piecesOf(
 
 /** The standby keeps the epochs of our batches, so its log is compared like that of a follower. */
 function divergenceOf({ log, records }: Partition, copy: SiteRead): Divergence | undefined {
-  // The next point deletes all that the standby has.
+  // No comparison is needed if the standby's log ends before ours starts, because the next point deletes all of its records.
   if (copy.endOffset <= records.startOffset) return undefined;
   const history: EpochHistory = {
     startOffset: records.startOffset,

@@ -20,7 +20,7 @@ export interface ArchiveLocation {
   readonly folder: string;
 }
 
-/** The fields of a commit besides its segments. */
+/** The fields of an archive's new pointer that do not follow from its segments. */
 export interface Commit extends Pick<ArchivePointer, 'version' | 'era' | 'isTiered' | 'startOffset' | 'uploadedAtMs'> {
   readonly topic: string;
   readonly newName: () => string;
@@ -129,7 +129,7 @@ export class Archive {
     return undefined;
   }
 
-  /** The state at the end of a segment; undefined at the beginning of the archive. */
+  /** The leader epochs and producer states at the end of a segment; undefined at the beginning of the archive. */
   async historyAt(offset: number): Promise<LogHistory | undefined> {
     if (offset <= this.manifest.firstOffset) return undefined;
     const segment = await this.segmentAt(offset - 1);
@@ -180,7 +180,7 @@ export class Archive {
     return openOffset >= endOffset ? endOffset : (await this.segmentAt(openOffset)).startOffset;
   }
 
-  /** Without the segments that end at or below an offset. */
+  /** A copy of the archive without the segments that end at or below an offset. */
   async from(offset: number): Promise<Archive> {
     const { pages, segments, epochs, endOffset } = this.manifest;
     if (offset >= endOffset) return Archive.empty(this.location, offset);
@@ -204,7 +204,7 @@ export class Archive {
     });
   }
 
-  /** Without the segments that end above an offset. */
+  /** A copy of the archive without the segments that end above an offset. */
   async upTo(offset: number): Promise<Archive> {
     const pages = this.manifest.pages.filter(({ endOffset }) => endOffset <= offset);
     const segments: SegmentEntry[] = [];
@@ -264,7 +264,7 @@ export function ageOf({ maxTimestampMs, uploadedAtMs }: SegmentEntry, nowMs: num
   return maxTimestampMs >= 0 && maxTimestampMs <= nowMs ? maxTimestampMs : uploadedAtMs;
 }
 
-/** The time from which retention counts besides the timestamps. Below feature level 16, only the upload shows that an import is new. */
+/** When the segment's records had arrived, which retention uses besides their timestamps. Below feature level 16, it is the upload time. */
 export function arrivalOf(segment: SegmentEntry): number {
   return segment.arrivedMs ?? segment.uploadedAtMs;
 }

@@ -36,7 +36,7 @@ export interface CheckOptions {
   readonly downloaded?: (bytes: number) => Promise<void> | undefined;
 }
 
-/** A segment that several manifests share is read once. Errors other than losses are thrown. */
+/** Finds the missing and damaged objects of one partition. It reads a segment once, even if manifests share it. Other errors are thrown. */
 export class ArchiveCheck {
   readonly #location: ArchiveLocation;
   readonly #options: CheckOptions;
@@ -48,7 +48,7 @@ export class ArchiveCheck {
     this.#options = options;
   }
 
-  /** The losses of all lists of a manifest, and of its segments that have these offsets. With the end Infinity, it may have any. */
+  /** Checks a manifest, its pages, and its segments in `wanted`. The manifest must cover that range, unless the range ends at Infinity. */
   async losses(name: string, wanted: Offsets): Promise<Loss[]> {
     const { reads = () => true, parallel = 1, stopsAtFirstLoss = false } = this.#options;
     const losses: Loss[] = [];

@@ -13,7 +13,7 @@ interface Listed {
   readonly epochs: LogHistory['epochs'];
 }
 
-/** A segment does not hold these times. The present time in their stead can only make retention wait longer. */
+/** The times that a segment's object does not store. The caller passes the present time, which can only delay retention. */
 type Times = Pick<SegmentEntry, 'uploadedAtMs' | 'arrivedMs'>;
 
 /**
@@ -69,7 +69,7 @@ export async function relist(
   });
 }
 
-/** By name. */
+/** The segments that the first readable one of `manifests` lists, by name. */
 async function knownSegments(
   { bucket, folder }: ArchiveLocation,
   manifests: readonly { readonly name: string }[],
@@ -125,7 +125,7 @@ async function readSegment(
   return { entry, epochs: scan.epochs.rows() };
 }
 
-/** A document has one line break, after its header `ottla VERSION CRC`, and that header has one "o". -1 if there is none before `end`. */
+/** The start of the last document before `end`, or -1. Its only line break ends the header `ottla VERSION CRC`, whose only "o" is first. */
 function lastDocumentAt(bytes: Uint8Array, end: number): number {
   const lineBreak = end <= 0 ? -1 : bytes.lastIndexOf(10, end - 1);
   return lineBreak < 0 ? -1 : bytes.lastIndexOf('o'.charCodeAt(0), lineBreak);

@@ -15,7 +15,7 @@ import type { Archive } from './archive.ts';
 import { type ChunkEntry, producersRangeOf, type SegmentEntry } from './manifest.ts';
 import { piecesOf } from './pieces.ts';
 
-/** The part of the upload memory that a full segment takes. */
+/** The upload memory is counted in shares. A full segment takes this many. */
 export const segmentShares = 1024;
 
 export interface Upload extends Pick<Platform, 'clock' | 'timers' | 'crc32c' | 'compression' | 'workerPool'> {
@@ -96,7 +96,9 @@ export function lacksTombstones(
   return log.removedTombstonesEnd > Math.max(endOffset, manifest.removedTombstonesEnd);
 }
 
-/** If records are missing between the archive and the log, they may have ended any transaction. */
+/**
+ * The state from which an upload continues. After a gap, the producers are forgotten: the missing records may have ended any transaction.
+ */
 async function scanAfter(archive: Archive, log: PartitionLog): Promise<HistoryScan> {
   const { endOffset, epochs } = archive.manifest;
   if (endOffset >= log.startOffset) return new HistoryScan(endOffset, await archive.historyToContinueAt(endOffset));
@@ -159,7 +161,7 @@ class SegmentReader {
     };
   }
 
-  /** With the rows, a new replica builds its index by key without a download of the records. */
+  /** Adds the chunk's rows of the index by key, so that a new replica can build that index without downloading the records. */
   async #withKeys(chunk: ChunkEntry, batches: readonly Uint8Array[], found: Found): Promise<ChunkEntry> {
     const bounds = { startOffset: chunk.startOffset, rowsMax: chunkKeyRowsMax };
     const { rows, endOffset, unreadable } = await keyRowsOf(this.#upload, batches, bounds);
@@ -184,7 +186,7 @@ class SegmentReader {
       const nowMs = clock.wallMs();
       const lacksTimes = startOffset < log.describe().recordTimesFrom;
       const pieceBytes = lacksTimes ? decodedStepBytes : stepBytes;
-      // The tail cache has a chunk for each append, however small.
+      // Yield by bytes, and not after each chunk: the tail cache has a chunk for each append, however small.
       let sinceStep = Infinity;
       for (const bytes of read.chunks.flatMap((whole) => piecesOf(whole, pieceBytes))) {
         if (sinceStep >= pieceBytes) {
@@ -213,7 +215,9 @@ class SegmentReader {
   }
 }
 
-/** Retention in the bucket deletes the last copy, so it must not rely on headers that earlier releases may have stored. */
+/**
+ * Decodes the records for their largest timestamp. Batch headers from earlier releases may be wrong, and retention deletes the last copy.
+ */
 async function largestRecordTime(upload: Upload, bytes: Uint8Array): Promise<number> {
   const batches: Uint8Array[] = [];
   forEachBatch(bytes, (at, size) => {

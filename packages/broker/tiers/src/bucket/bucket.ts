@@ -42,12 +42,12 @@ export class Bucket {
   readonly #requests: { add(count: number, labels: { operation: string; outcome: string }): void };
   readonly #traffic: { add(bytes: number, labels: { direction: string }): void };
   readonly #inFlight = new Set<() => void>();
-  /** In the order of their last use. */
+  /** The cache of documents, the least recently used first. */
   readonly #documents = new Map<string, CachedDocument>();
   #documentBytes = 0;
   readonly #closed = new AbortController();
   #wasReached = false;
-  /** Gives each pause another jitter. */
+  /** Counts the failed attempts. It seeds the jitter, so that each pause gets another one. */
   #failures = 0;
 
   /** An attempt ends when no byte has moved for `timeoutMs`. */
@@ -118,12 +118,12 @@ export class Bucket {
     return new TextEncoder().encode(`ottla ${layoutVersion} ${crc}\n${json}`);
   }
 
-  /** A document that is read once. */
+  /** Reads a document without the cache. */
   async read<Content>(key: string, range?: ObjectRange): Promise<Content> {
     return (await this.#get(key, range, (bytes) => this.#decode(key, bytes))).content as Content;
   }
 
-  /** A document that is used often. Its key is never used for another one. */
+  /** Reads a document through the cache. Entries never go stale, because a key is never reused. */
   cached<Content>(key: string, range?: ObjectRange): Promise<Content> {
     const id = `${key}@${range?.position ?? 0}`;
     const known = this.#documents.get(id);
@@ -132,7 +132,7 @@ export class Bucket {
       usedMs: 0,
       content: this.#get(key, range, (bytes) => this.#decode(key, bytes)).then(
         ({ content, bytes }) => {
-          if (this.#documents.get(id) === entry) this.#weigh(entry, bytes);
+          if (this.#documents.get(id) === entry) this.#addToCacheSize(entry, bytes);
           return content;
         },
         (error: unknown) => {
@@ -147,11 +147,11 @@ export class Bucket {
     return entry.content as Promise<Content>;
   }
 
-  /** This node has uploaded a document that it will need again. */
+  /** Caches a document that this node has just uploaded, and will need again. */
   remember(key: string, range: ObjectRange, content: object): void {
     const entry = { content: Promise.resolve(content), bytes: 0, usedMs: this.#ports.clock.monotonicMs() };
     this.#documents.set(`${key}@${range.position}`, entry);
-    this.#weigh(entry, range.length);
+    this.#addToCacheSize(entry, range.length);
   }
 
   /** All keys below a folder, in ascending order. */
@@ -183,7 +183,7 @@ export class Bucket {
     this.#store.close();
   }
 
-  #weigh(entry: CachedDocument, bytes: number): void {
+  #addToCacheSize(entry: CachedDocument, bytes: number): void {
     entry.bytes = bytes;
     this.#documentBytes += bytes;
     for (const [id, oldest] of this.#documents) {
@@ -201,7 +201,7 @@ export class Bucket {
     if (Number(version) === layoutVersion)
       return { content: JSON.parse(new TextDecoder().decode(json)), bytes: bytes.length };
     const sentence = `${this.url}/${key} has layout ${version}, and this version reads ${layoutVersion}; unless it is damaged, use the version that wrote it`;
-    // The checksum does not cover this number, and one changed digit in a claim must not stop the backup.
+    // The checksum does not cover the version, so treat it as damage. One changed digit in a claim must not stop the backup.
     throw new ObjectStoreError('damaged', sentence);
   }
 
@@ -253,7 +253,7 @@ export class Bucket {
     }
   }
 
-  /** `waited` gets the times without progress. */
+  /** Makes one attempt, and aborts it after `timeoutMs` without progress. `waited` gets each interval without progress. */
   #untilSilent<Result>(
     timeoutMs: number,
     what: string,
@@ -264,7 +264,7 @@ export class Bucket {
     const request = new AbortController();
     const checkMs = timeoutMs / silenceChecks;
     let silentChecks = 0;
-    // The next check has seen progress, so it does not count.
+    // -1, because the interval that ends with the next check has had progress, and must not count as silent.
     const progressed = (): void => {
       silentChecks = -1;
     };

@@ -286,7 +286,7 @@ export async function withDeletionsKept<One extends Point>(bucket: Bucket, point
   return corrected;
 }
 
-/** Undefined if they are unknown. An old object that cannot be read, such as an archived one, must not stop new points. */
+/** The offset ranges of a point; empty if its object is lost. Undefined after another error, which must not stop new points. */
 export function rangesOfPoint(bucket: Bucket, { snapshot }: KeptPoint): Promise<Ranges | undefined> {
   return readPointContent(bucket, snapshot).then(
     ({ partitions }) => partitions,

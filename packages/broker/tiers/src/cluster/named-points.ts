@@ -11,12 +11,12 @@ import { namingProblem } from '../core/points.ts';
 import { failurePauseMsMin, namingAttemptsMax } from '../limits.ts';
 import type { Ownership } from './ownership.ts';
 
-/** A repetition would not help. */
+/** The request is invalid, so a retry would not help. */
 class NamingRefused extends Error {
   override readonly name = 'NamingRefused';
 }
 
-/** With the id 0, it only throws if a new point could not get this name. */
+/** Gives the point a name. With the id 0, it only checks that a new point could get this name, and throws if not. */
 export async function keepPoint(
   context: StorageContext,
   ownership: Ownership,

@@ -24,14 +24,14 @@ interface RoundChange extends Change {
  * the pointer. It deletes no object. `core/round.ts` decides which round is due.
  */
 export class Archiver {
-  /** DeleteRecords may be removing the records below it from the log. */
+  /** The highest offset below which a deletion has been requested. The log may still be removing those records. */
   deletedEnd = 0;
   /** The last cut that this replica has made for a backup point. */
   ownCut: (SiteCut & { readonly attempt: string }) | undefined;
   readonly #partitionArchive: PartitionArchive;
-  /** The pin, while it has no result. */
+  /** The records that a backup point waits for; undefined if none waits. */
   readonly #pin: () => Pin | undefined;
-  /** Valid while this manifest is the committed one. */
+  /** The compaction state of the log when the archive began. It is valid while `manifest` is the committed one. */
   #origin: (ArchiveOrigin & { readonly manifest: string }) | undefined;
   /** The report of lost objects after which this node last replaced all that it could. */
   #mendedReport = '';
@@ -112,14 +112,14 @@ export class Archiver {
     };
   }
 
-  /** A loss that cannot be mended must not stop the uploads. The coordinator goes on reporting it. */
+  /** Replaces the objects that were reported as lost. Those that cannot be replaced do not stop the uploads, and stay in the report. */
   async #mendReported(change: Change): Promise<void> {
     const reported = this.#partitionArchive.context.lostObjects(this.#partitionArchive.location.folder) ?? [];
     await unlessLost(mend(this.#partitionArchive, change, reported));
     this.#mendedReport = reported.join();
   }
 
-  /** An upload needs the lists, and the producer states in the last segment. */
+  /** Uploads to a tiered archive. That needs its manifest, its pages and its last segment, so these are repaired if one is lost. */
   async #extendTiered(change: RoundChange): Promise<void> {
     let archive: Archive | undefined;
     try {
@@ -186,8 +186,8 @@ export class Archiver {
   }
 
   /**
-   * Compaction has used no record that the log does not have by now. But a busy log has grown since the cut of a point, so with that bound
-   * alone, any gap from before the cut would spoil the point. A follower or a mirror may have got further gaps from its source.
+   * An offset below which all records lie that have made compaction remove others. The log's end is always safe, but it would spoil the
+   * waiting point of a busy log. So the point's end is used if compaction has not passed it and no other leader or source wrote since.
    */
   #completeOffset(): number {
     const { log, partition } = this.#partitionArchive;
@@ -231,7 +231,7 @@ export class Archiver {
   }
 }
 
-/** An upload is never taken back, and a standby may remove the records after its point. */
+/** The end of what may be uploaded. A standby stops at its recovery point: it may truncate the rest, and an upload cannot be undone. */
 function uploadEndOf({ highWatermark, log, index }: Partition): Offset {
   return Math.min(highWatermark, log.settings.pointEnds?.[index] ?? Infinity) as Offset;
 }

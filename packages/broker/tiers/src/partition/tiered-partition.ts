@@ -31,10 +31,10 @@ export class TieredPartition implements PartitionTiers {
   readonly #state = newReplicaState();
   /** Requests of DeleteRecords that wait for the open pin. */
   readonly #waitingDeletions = new Set<() => void>();
-  /** Their cached chunks are valid for one era. */
+  /** The reader of both tiers. It is replaced after a take-over of the bucket (a new era), which makes its cached chunks invalid. */
   #records: { readonly era: number; readonly view: TieredRecords } | undefined;
   /** Ends the wait for a turn at uploading. */
-  #hurry: AbortController | undefined;
+  #skipUploadQueue: AbortController | undefined;
 
   constructor(context: StorageContext, partition: Partition) {
     this.#context = context;
@@ -194,8 +194,8 @@ export class TieredPartition implements PartitionTiers {
 
   async #runRound(): Promise<void> {
     const before = this.#partitionArchive.pointer;
-    this.#hurry = new AbortController();
-    const giveBack = await this.#context.uploadTurns.take(1, this.#hurry.signal).catch(() => () => undefined);
+    this.#skipUploadQueue = new AbortController();
+    const giveBack = await this.#context.uploadTurns.take(1, this.#skipUploadQueue.signal).catch(() => () => undefined);
     try {
       if (this.partition.isLeader && this.#archiver.isDue) await this.#archiver.round();
       this.#step({ kind: 'roundEnded' });
@@ -244,7 +244,7 @@ export class TieredPartition implements PartitionTiers {
       void this.#context.bucket.pause(deletionDelayMsMax).then(release);
       this.runDueWork();
       // A deletion that waits for this upload cannot wait for those of all other partitions too.
-      this.#hurry?.abort();
+      this.#skipUploadQueue?.abort();
     });
   }
 }

@@ -44,7 +44,7 @@ export class TieredRecords implements StoredRecords {
     return this.#partitionArchive.startOffset;
   }
 
-  /** The metadata of a follower may be older than the deletions in its log. */
+  /** Reads below this offset go to the bucket. A follower stops at the stable offset, because its metadata may lag behind its log. */
   get #remoteEnd(): number {
     const { partition, log, pointer } = this.#partitionArchive;
     return Math.min(log.startOffset, partition.isLeader ? pointer.endOffset : pointer.stableOffset);
@@ -53,10 +53,10 @@ export class TieredRecords implements StoredRecords {
   read(request: ReadRequest): ReadOutcome | Promise<ReadOutcome> {
     const { log } = this.#partitionArchive;
     if (request.startOffset < Math.max(log.startOffset, this.startOffset))
-      return this.#shown(this.#readOlder(request), request);
+      return this.#hideEmptyBatches(this.#readOlder(request), request);
     const finish = (found: ReadOutcome): ReadOutcome | Promise<ReadOutcome> => {
       if (found.kind === 'damaged' && request.startOffset < this.#partitionArchive.pointer.stableOffset)
-        return this.#shown(this.#reader.read(request), request);
+        return this.#hideEmptyBatches(this.#reader.read(request), request);
       // The file may have been deleted during the read.
       return found.kind === 'outOfRange' && request.startOffset < log.startOffset ? this.read(request) : found;
     };
@@ -101,9 +101,12 @@ export class TieredRecords implements StoredRecords {
     );
   }
 
-  #shown(outcome: ReadOutcome | Promise<ReadOutcome>, request: ReadRequest): ReadOutcome | Promise<ReadOutcome> {
+  #hideEmptyBatches(
+    outcome: ReadOutcome | Promise<ReadOutcome>,
+    request: ReadRequest,
+  ): ReadOutcome | Promise<ReadOutcome> {
     if (request.hidesEmptyBatches !== true) return outcome;
-    if (outcome instanceof Promise) return outcome.then((found) => this.#shown(found, request));
+    if (outcome instanceof Promise) return outcome.then((found) => this.#hideEmptyBatches(found, request));
     return withoutEmptyBatches(outcome, request, (next) => this.read({ ...next, hidesEmptyBatches: false }));
   }
 

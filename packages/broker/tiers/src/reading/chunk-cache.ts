@@ -5,7 +5,7 @@ import { cachedChunksMax, chunkKeptMs } from '../limits.ts';
 
 export interface ChunkContent {
   readonly batches: Uint8Array;
-  /** All that overlap the batches. */
+  /** The aborted transactions that overlap the batches. */
   readonly aborted: readonly AbortedTransaction[];
 }
 
@@ -15,7 +15,7 @@ export interface Chunk extends Pick<ChunkEntry, 'startOffset' | 'endOffset' | 'l
   readonly home: Map<number, Chunk>;
   readonly loaded: Promise<ChunkContent>;
   content: ChunkContent | undefined;
-  /** It keeps its memory until then. */
+  /** The chunk is not evicted before this monotonic time. */
   keptUntilMs: number;
   /** The chunks that were requested ahead of it; 0 until a reader has reached it. */
   ahead: number;
@@ -59,16 +59,16 @@ export class ChunkCache {
       chunk.content = content;
       chunk.keptUntilMs = this.#ports.clock.monotonicMs() + chunkKeptMs;
       if (content === undefined) this.#remove(chunk);
-      this.#grant();
+      this.#startWaitingDownloads();
     };
     loaded.then(ended, () => ended(undefined));
     home.set(chunk.startOffset, chunk);
     this.#waiting.push({ chunk, begin });
-    this.#grant();
+    this.#startWaitingDownloads();
     return chunk;
   }
 
-  /** Chunks that nobody has asked for yet get at most half of the memory, and none that others wait for. */
+  /** Whether a chunk may be read ahead: no download waits for memory, and the chunks that cannot be evicted stay within half of it. */
   hasRoomAhead(bytes: number): boolean {
     const nowMs = this.#ports.clock.monotonicMs();
     let kept = this.#costOf(bytes);
@@ -76,15 +76,15 @@ export class ChunkCache {
     return this.#waiting.length === 0 && kept <= this.#bytesMax / 2;
   }
 
-  /** `isFinished`: the reader does not return to it. */
+  /** Marks a chunk as recently used. With `isFinished`, the reader will not return to it, so it may be evicted at once. */
   used(chunk: Chunk, isFinished: boolean): void {
     if (this.#chunks.delete(chunk)) this.#chunks.add(chunk);
     if (!isFinished) return;
     chunk.keptUntilMs = 0;
-    this.#grant();
+    this.#startWaitingDownloads();
   }
 
-  #grant(): void {
+  #startWaitingDownloads(): void {
     const nowMs = this.#ports.clock.monotonicMs();
     for (let next = this.#waiting[0]; next !== undefined; next = this.#waiting[0]) {
       const { chunk, begin } = next;
@@ -95,7 +95,7 @@ export class ChunkCache {
       }
       if (!fits()) {
         this.#timer?.cancel();
-        this.#timer = this.#ports.timers.after(chunkKeptMs / 10, () => this.#grant());
+        this.#timer = this.#ports.timers.after(chunkKeptMs / 10, () => this.#startWaitingDownloads());
         return;
       }
       this.#waiting.shift();

@@ -42,11 +42,12 @@ export class RemoteReader {
     const failure = this.#failure;
     this.#failure = undefined;
     if (failure !== undefined) return unreadable(failure);
-    if (!this.#awaited.has(startOffset) && this.#awaited.size < awaitedOffsetsMax) void this.#await(startOffset);
+    if (!this.#awaited.has(startOffset) && this.#awaited.size < awaitedOffsetsMax)
+      void this.#downloadForFetch(startOffset);
     return noBatches(startOffset);
   }
 
-  /** For the range of a read. */
+  /** The aborted transactions that overlap the range of a read. */
   async aborted(startOffset: number, endOffset: number): Promise<readonly AbortedTransaction[]> {
     const chunk = this.#find(startOffset);
     if (chunk?.content === undefined || chunk.endOffset < endOffset)
@@ -62,7 +63,7 @@ export class RemoteReader {
     return content;
   }
 
-  async #await(offset: number): Promise<void> {
+  async #downloadForFetch(offset: number): Promise<void> {
     this.#awaited.add(offset);
     this.#failure = await this.#request(offset)
       .then(({ loaded }) => loaded)
@@ -119,11 +120,11 @@ export class RemoteReader {
     this.#source.cache.used(chunk, isLookup || to === batches.length);
     if (chunk.ahead === 0 && !isLookup) {
       chunk.ahead = Math.min(chunksAheadMax, 2 * (this.#find(chunk.startOffset - 1)?.ahead ?? 0) || 1);
-      // The reader meets the error itself, if it lasts.
+      // Ignore a failed read-ahead. If the error lasts, the read of that chunk reports it.
       this.#readAhead(chunk).catch(() => undefined);
     }
     if (to === from) return noBatches(startOffset);
-    // A small response must not keep a whole chunk in memory that the cache has given away.
+    // Copy a small part, or the response would keep the whole chunk in memory after its eviction.
     const part = batches.subarray(from, to);
     const bytes = 4 * part.length < batches.length ? new Uint8Array(part) : part;
     return { kind: 'batches', chunks: [bytes], bufferRefs: [], bytes: bytes.length, nextOffset };

@@ -36,7 +36,7 @@ interface Copied {
 /** Nothing is deleted or compacted during a restore. */
 export const restoredLogSettings: LogSettings = { ...defaultLogSettings, retentionMs: -1, flushPolicy: 'group' };
 
-/** A lost object fails it only at the end, so that the error names all of them. The next restore keeps what was copied meanwhile. */
+/** Lost objects fail the copy only at its end, so that the error lists all of them. The next restore keeps what was copied. */
 export async function copyPartitions(source: Source, manager: LogManager, choices: CopyChoices): Promise<Copied> {
   const { takesOver, skipsLost = false, progressed, noticed } = choices;
   await removeDamagedLogs(manager);
@@ -90,7 +90,7 @@ export async function copyPartitions(source: Source, manager: LogManager, choice
   return { logs, bytes };
 }
 
-/** No further one begins after a failure. */
+/** Runs `work` for several items at a time. After a failure it starts no more, and throws when the running ones have ended. */
 export async function forEachPart<Item>(
   items: Iterable<Item>,
   work: (item: Item) => Promise<void>,
@@ -102,7 +102,7 @@ export async function forEachPart<Item>(
   failure.signal.throwIfAborted();
 }
 
-/** The bucket has their records. */
+/** Deletes the damaged logs of an interrupted restore, so that they are copied again from the bucket. */
 async function removeDamagedLogs(manager: LogManager): Promise<void> {
   const damaged = [...manager.logs.values()].filter(({ damage }) => damage !== undefined);
   for (const { topicId, partition } of [...manager.offline, ...damaged]) await manager.delete(topicId, partition);
@@ -118,7 +118,7 @@ function mustFit(bytes: number, { parts }: Source, { takesOver, freeBytes }: Cop
   );
 }
 
-/** The objects of a point that a running cluster has given up are not lost, and must not be skipped. */
+/** Throws if a running cluster has deleted the point meanwhile. Its missing objects are then no loss, and must not be skipped. */
 async function mustStillExist({ bucket, pointId }: Source): Promise<void> {
   await bucket.read(`points/${numbered(pointId)}`).catch((cause: unknown) => {
     if (!isLost(cause)) throw cause;

@@ -48,7 +48,7 @@ export async function findLaterWrites(bucket: Bucket, open: OpenPoint): Promise<
   return { ranges, uploadedAtMs, points };
 }
 
-/** By folder. A topic that was deleted before the point has objects only for earlier points. */
+/** The partitions that may have later writes, by folder. Topics that were deleted before the point are left out. */
 async function laterPartitions(
   bucket: Bucket,
   { image }: OpenPoint,

@@ -105,7 +105,7 @@ export function partsOf({ image, partitions }: OpenPoint): Part[] {
   });
 }
 
-/** The life and the end offsets of each topic at the point, by topic id. */
+/** Each topic's life (its incarnation, which changes when a restore reuses its offsets) and end offsets at the point, by topic id. */
 export function livesAt({ image, partitions }: OpenPoint): ReadonlyMap<TopicId, LifeAtPoint> {
   const lives = new Map(
     [...image.topics].map(([id, topic]) => [id, { life: lifeOf(topic), endOffsets: topic.partitions.map(() => 0) }]),

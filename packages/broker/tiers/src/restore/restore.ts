@@ -37,7 +37,7 @@ export interface RestoreOptions extends CopyChoices {
 
 export interface RestoredRecords extends EndedTransactions {
   readonly bytes: number;
-  /** The new life of each topic. Empty below the feature level of lives. */
+  /** The new life (incarnation) of each topic. Empty if the point's feature level has no lives. */
   readonly lives: ReadonlyMap<TopicId, TopicLife>;
   /** The offsets that were given up because of lost objects. */
   readonly skipped: readonly OffsetRange[];
@@ -47,9 +47,9 @@ export interface RestoredRecords extends EndedTransactions {
   readonly discardedPoints: readonly number[];
   /** Undefined unless the bucket was taken over. */
   readonly bucket: BucketState | undefined;
-  /** By the name of the topic. */
+  /** The topics whose retention is paused, by name. */
   readonly pauses: ReadonlyMap<string, RetentionPause>;
-  /** By `archiveKey`. */
+  /** The archive of each partition after a take-over, by `archiveKey`. */
   readonly pointers: ReadonlyMap<string, ArchivePointer>;
 }
 
@@ -140,7 +140,7 @@ export class Backup {
     this.#bucket.close();
   }
 
-  /** The topics keep their ids, but the offsets after the point are used again. */
+  /** Gives each topic a new life, because it keeps its id while the offsets after the point are used again. */
   #newLives(open: OpenPoint): Map<TopicId, TopicLife> {
     const sources = hasCapability(open.image, 'topicLives') ? [...livesAt(open)] : [];
     return new Map(

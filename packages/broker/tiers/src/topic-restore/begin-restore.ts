@@ -30,7 +30,7 @@ export interface PreparedRestore {
   readonly command: Omit<BeginTopicRestore, 'replacedId'>;
   /** At least this many offsets are older than the retention of the new topic. */
   readonly expiredOffsets: number;
-  /** The command has its configs. */
+  /** The pause of the topic's retention, if it needs one. `command` already has the configs for it. */
   readonly pause: RetentionPause | undefined;
   readonly warnings: readonly string[];
 }
@@ -43,7 +43,7 @@ interface Source {
   readonly topic: TopicState;
 }
 
-/** Undefined if the restore was begun before. Throws with the reason against the request. */
+/** Checks the request and its point, and builds the command. Undefined if this restore has begun before. Throws to reject the request. */
 export async function prepareRestore(
   context: StorageContext,
   request: RestoreTopicRequest,
@@ -168,7 +168,7 @@ function choosesRetention({ configs }: RestoreTopicRequest): boolean {
   return configs.some(({ name }) => name === 'retention.ms' || name === 'retention.paused');
 }
 
-/** A repetition with `replace` must not delete the records that clients have written since the first request. */
+/** Whether `existing` comes from this same request. A repetition with `replace` must not delete what clients have written since. */
 function isRepeated(
   { bucket }: MetadataImage,
   existing: TopicState | undefined,
@@ -249,7 +249,7 @@ async function newestSource({ bucket, metadata }: StorageContext, name: string, 
 
 function newTopic({ open, topic }: Source, request: RestoreTopicRequest): NewTopic {
   const configs = new Map(configOf(open.image, { type: ConfigResourceType.topic, name: topic.name }));
-  // They belong to a move that was running at the point.
+  // Drop the replication throttles, which belong to a reassignment that was running at the point.
   for (const { name } of Object.values(throttledReplicas)) configs.delete(name);
   for (const { name, value } of request.configs) configs.set(name, value);
   const replicas = Math.max(...topic.partitions.map(replicaCountOf));

@@ -51,7 +51,7 @@ export class RestoreRequests {
     return response;
   }
 
-  /** A client that names the point which this node has chosen for it continues its preparation. */
+  /** The key in `#preparations`. A request that names the point which this node has chosen for it keeps its earlier key. */
   #keyOf(request: RestoreTopicRequest): string {
     const withoutPoint = JSON.stringify({ ...request, point: '' });
     const check = this.#preparations.get(withoutPoint)?.check;
@@ -98,7 +98,7 @@ export class RestoreRequests {
       this.#context.config().backupEnable
     ) {
       // Each new point lets an earlier one expire, which must not be the source.
-      if (await this.#setHold(pointId, true)) kept = await this.#keepPresent(undoPoint, replaced.id, pointId);
+      if (await this.#setHold(pointId, true)) kept = await this.#takeUndoPoint(undoPoint, replaced.id, pointId);
       else await bucket.pause(restoreCheckWaitMs);
       if (kept === undefined) return { ok: true, reply: { ...pending, chosenPointId: pointId } };
       logger.info('topic.restore.undo_point', { topic: request.name, point: kept.point.id });
@@ -110,8 +110,8 @@ export class RestoreRequests {
     return { ok: true, reply: { ...done(), begun: true, ...safeguardsOf(kept, prepared) } };
   }
 
-  /** Undefined if the client must ask again. */
-  #keepPresent(undoPoint: UndoPoint, topicId: TopicId, sourcePointId: number): Promise<KeptPresent | undefined> {
+  /** Takes the undo point of the topic that is to be replaced. Undefined if it is not complete yet, and the client must ask again. */
+  #takeUndoPoint(undoPoint: UndoPoint, topicId: TopicId, sourcePointId: number): Promise<KeptPresent | undefined> {
     const poll = async (sealed?: SealedEnds | string): Promise<KeptPresent | undefined> => {
       const point = await undoPoint.poll(topicId, sourcePointId, sealed);
       return point === undefined || typeof sealed === 'string' ? undefined : { point, sealed };
@@ -137,8 +137,8 @@ export class RestoreRequests {
   }
 
   /**
-   * The last point with a deleted topic may expire within minutes. Once a restore has begun, the metadata keeps its point anyway. The
-   * longer hold of an undo point stays. After false, the next request tries again, and a hold that stays ends by its time.
+   * Holds or releases the source point, which could otherwise expire during the check. Once a restore has begun, the metadata keeps it. The
+   * longer hold of an undo point stays. Resolves with false if the commit fails; a hold that is left then expires by itself.
    */
   async #setHold(pointId: number | undefined, isHeld: boolean): Promise<boolean> {
     const nowMs = Math.floor(this.#context.clock.wallMs());

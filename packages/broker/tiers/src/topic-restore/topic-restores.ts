@@ -48,10 +48,10 @@ interface Work {
 export class TopicRestores {
   readonly #context: StorageContext;
   readonly #findPartition: FindPartition;
-  /** Only of unfinished restores. */
+  /** The state of each unfinished restore, by the id of its new topic. */
   readonly #work = new Map<TopicId, Work>();
-  #known: { readonly of: MetadataImage['topics']; readonly topics: readonly Restored[] } | undefined;
-  /** At most `filledPartitionsMax`. */
+  #topicsCache: { readonly of: MetadataImage['topics']; readonly topics: readonly Restored[] } | undefined;
+  /** The number of running attempts; at most `filledPartitionsMax`. */
   #running = 0;
 
   constructor(context: StorageContext, findPartition: FindPartition) {
@@ -86,12 +86,12 @@ export class TopicRestores {
 
   get #topics(): readonly Restored[] {
     const { topics } = this.#context.metadata.image();
-    if (this.#known?.of !== topics)
-      this.#known = {
+    if (this.#topicsCache?.of !== topics)
+      this.#topicsCache = {
         of: topics,
         topics: [...topics.values()].filter((one): one is Restored => one.restore !== undefined),
       };
-    return this.#known.topics;
+    return this.#topicsCache.topics;
   }
 
   /** Groups come first, because their consumers get no offsets of any topic while they wait. */

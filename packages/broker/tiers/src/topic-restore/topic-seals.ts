@@ -22,7 +22,7 @@ export class TopicSeals {
   readonly #context: StorageContext;
   readonly #own = new Map<TopicId, OwnSeal>();
   readonly #opening = new Set<TopicId>();
-  #known: { readonly of: MetadataImage['topics']; readonly sealed: readonly TopicState[] } | undefined;
+  #sealedCache: { readonly of: MetadataImage['topics']; readonly sealed: readonly TopicState[] } | undefined;
 
   constructor(context: StorageContext, findPartition: (topicId: TopicId, index: number) => Partition | undefined) {
     this.#context = context;
@@ -60,9 +60,9 @@ export class TopicSeals {
     const { topics, brokers } = metadata.image();
     for (const [topicId, { requests, usedAtMs }] of this.#own)
       if (requests === 0 && clock.monotonicMs() - usedAtMs > undoPointIdleMsMax) this.#own.delete(topicId);
-    if (this.#known?.of !== topics)
-      this.#known = { of: topics, sealed: [...topics.values()].filter(({ seal }) => seal !== undefined) };
-    for (const { id: topicId, seal } of this.#known.sealed) {
+    if (this.#sealedCache?.of !== topics)
+      this.#sealedCache = { of: topics, sealed: [...topics.values()].filter(({ seal }) => seal !== undefined) };
+    for (const { id: topicId, seal } of this.#sealedCache.sealed) {
       if (seal === undefined || this.#opening.has(topicId)) continue;
       if (seal.brokerId === nodeId ? this.#own.has(topicId) : isActive(brokers.get(seal.brokerId))) continue;
       this.#opening.add(topicId);
@@ -92,7 +92,7 @@ export class TopicSeals {
   }
 }
 
-/** A point ends at the durable end, and a record above that would still be acknowledged. -1 until there is none. */
+/** The final end offset of a sealed partition; -1 until all of its records are durable, because a point would miss the others. */
 function finalEndOf(partition: Partition | undefined): number {
   if (partition?.isLeader !== true) return -1;
   const { mode, log } = partition;

@@ -47,13 +47,13 @@ export class ClassicGroup {
   syncDeadlineMs: number | undefined;
   /** Clients that have received a member id and not joined yet, with the end of their sessions. */
   readonly pending: Map<string, number> = new Map<string, number>();
-  /** Whether the load had no memory for the members. */
+  /** Whether the members were dropped while the log was replayed, because the node had no memory for them. */
   isIncomplete = false;
   readonly #members = new Map<string, Member>();
   readonly #staticIds = new Map<string, string>();
   /** How many members support each protocol. */
   readonly #supporters = new Map<string, number>();
-  #joined = 0;
+  #joinedCount = 0;
   #subscriptionBytes = 0;
   #memberBytes = 0;
 
@@ -81,12 +81,12 @@ export class ClassicGroup {
 
   /** The number of members that wait for the response to JoinGroup. */
   get joined(): number {
-    return this.#joined;
+    return this.#joinedCount;
   }
 
   /** Whether no member and no client with a member id is missing. */
   get hasAllJoined(): boolean {
-    return this.#joined === this.#members.size && this.pending.size === 0;
+    return this.#joinedCount === this.#members.size && this.pending.size === 0;
   }
 
   get rebalanceTimeoutMs(): number {
@@ -115,8 +115,8 @@ export class ClassicGroup {
     if (this.#members.size === 0) this.leader = undefined;
     this.#members.set(member.id, member);
     if (member.instanceId !== undefined) this.#staticIds.set(member.instanceId, member.id);
-    if (member.joinWait !== undefined) this.#joined += 1;
-    this.#support(member.protocols, 1);
+    if (member.joinWait !== undefined) this.#joinedCount += 1;
+    this.#countProtocols(member.protocols, 1);
     this.#memberBytes += classicMemberBytes(member);
     this.pending.delete(member.id);
   }
@@ -128,8 +128,8 @@ export class ClassicGroup {
     this.#members.delete(id);
     const { instanceId } = member;
     if (instanceId !== undefined && this.#staticIds.get(instanceId) === id) this.#staticIds.delete(instanceId);
-    if (member.joinWait !== undefined) this.#joined -= 1;
-    this.#support(member.protocols, -1);
+    if (member.joinWait !== undefined) this.#joinedCount -= 1;
+    this.#countProtocols(member.protocols, -1);
     this.#memberBytes -= classicMemberBytes(member);
     if (this.leader === id) this.leader = undefined;
     return member;
@@ -137,15 +137,15 @@ export class ClassicGroup {
 
   /** Sets or clears the JoinGroup request that the member waits for. */
   setJoinWait(member: Member, wait: RequestId | undefined): void {
-    if ((member.joinWait === undefined) !== (wait === undefined)) this.#joined += wait === undefined ? -1 : 1;
+    if ((member.joinWait === undefined) !== (wait === undefined)) this.#joinedCount += wait === undefined ? -1 : 1;
     member.joinWait = wait;
   }
 
   setProtocols(member: Member, protocols: readonly JoinGroupRequestProtocol[]): void {
-    this.#support(member.protocols, -1);
+    this.#countProtocols(member.protocols, -1);
     this.#memberBytes += protocolBytes(protocols) - protocolBytes(member.protocols);
     member.protocols = protocols;
-    this.#support(protocols, 1);
+    this.#countProtocols(protocols, 1);
   }
 
   setAssignment(member: Member, assignment: Uint8Array): void {
@@ -200,7 +200,7 @@ export class ClassicGroup {
     return this.#supporters.get(name) === this.#members.size;
   }
 
-  #support(protocols: readonly JoinGroupRequestProtocol[], by: 1 | -1): void {
+  #countProtocols(protocols: readonly JoinGroupRequestProtocol[], by: 1 | -1): void {
     this.#subscriptionBytes += by * subscriptionBytes(protocols);
     for (const name of new Set(protocols.map((protocol) => protocol.name))) {
       const count = (this.#supporters.get(name) ?? 0) + by;

@@ -27,7 +27,7 @@ export const classicKind: GroupKind<ClassicGroup> = {
   awaitsMembers: ({ pending }) => pending.size > 0,
   heartbeat: (turn, group, input) => {
     heartbeat(turn, group, input);
-    // It only extends a session.
+    // A heartbeat only extends a session, so no deadline has become earlier.
     return false;
   },
   sync,

@@ -43,7 +43,7 @@ export function groupTombstone(groupId: string): CoordinatorRecord {
   return { key: groupKey(groupId), value: undefined };
 }
 
-/** Undefined for another type of record. */
+/** Reads the record of a classic group; undefined for another type of record. */
 export function readClassicRecord(
   recordType: number,
   key: Reader,
@@ -85,7 +85,7 @@ function restored(id: string, value: GroupMetadataValue, hasRoom: boolean): Clas
       syncWait: undefined,
       isNew: false,
       mustSync: false,
-      // `started` sets the sessions.
+      // `resume` starts the session once the log is replayed.
       expiresAtMs: 0,
     });
   }

@@ -46,8 +46,8 @@ export function join(turn: Turn, group: ClassicGroup, input: JoinInput): void {
 }
 
 /**
- * During a rebalance the members that have joined count, so that a group that is too large after a change of
- * `group.max.size` loses the last ones.
+ * Whether the group's size limits admit this member. During a rebalance, only the members that have joined count. So a group that is too
+ * large after a change of `group.max.size` loses those that join last.
  */
 function hasRoom(turn: Turn, group: ClassicGroup, { memberId, protocols }: JoinGroupRequest): boolean {
   const membersMax = Math.min(turn.settings.membersMax, groupMembersMax);
@@ -59,7 +59,7 @@ function hasRoom(turn: Turn, group: ClassicGroup, { memberId, protocols }: JoinG
   return group.size < membersMax && group.size + group.pending.size < groupMembersMax;
 }
 
-/** A static member that replaces its predecessor is not new. */
+/** Whether the join needs more memory: a new member, or larger subscriptions. A static member that replaces its predecessor is not new. */
 function grows(group: ClassicGroup, { memberId, groupInstanceId, protocols }: JoinGroupRequest): boolean {
   const known = group.member(
     (groupInstanceId === null ? undefined : group.staticMemberId(groupInstanceId)) ?? memberId,

@@ -18,6 +18,7 @@ export type Assignor = (
   partitionCounts: ReadonlyMap<TopicId, number>,
 ) => ReadonlyMap<string, Partitions>;
 
+/** The assignment being built: the partitions of each topic, by member id. */
 type Lists = Map<string, Map<TopicId, Set<number>>>;
 
 /** The assignors by the names that clients use. The first one is the default. */
@@ -69,7 +70,7 @@ function range(subscribers: readonly Subscriber[], partitionCounts: ReadonlyMap<
 }
 
 /** Topics with the same subscribers, which are balanced together. */
-interface Share {
+interface TopicBundle {
   readonly members: readonly string[];
   readonly topics: TopicId[];
 }
@@ -79,34 +80,34 @@ interface Share {
  * the topics are balanced in groups with equal subscribers, for some rounds.
  */
 function uniform(subscribers: readonly Subscriber[], partitionCounts: ReadonlyMap<TopicId, number>): Lists {
-  const shares = sharesOf(subscribers, partitionCounts);
+  const bundles = bundlesOf(subscribers, partitionCounts);
   let before: ReadonlyMap<string, Partitions> = new Map(subscribers.map((member) => [member.id, member.before]));
   let lists = emptyLists(subscribers);
-  for (let round = 0; round < (shares.length > 1 ? balanceRoundsMax : 1); round += 1) {
+  for (let round = 0; round < (bundles.length > 1 ? balanceRoundsMax : 1); round += 1) {
     lists = round === 0 ? lists : copied(lists);
-    for (const share of shares) spread(lists, share, before, partitionCounts);
+    for (const bundle of bundles) spread(lists, bundle, before, partitionCounts);
     before = lists;
   }
   return lists;
 }
 
-function sharesOf(subscribers: readonly Subscriber[], partitionCounts: ReadonlyMap<TopicId, number>): Share[] {
-  const shares = new Map<string, Share>();
+function bundlesOf(subscribers: readonly Subscriber[], partitionCounts: ReadonlyMap<TopicId, number>): TopicBundle[] {
+  const bundles = new Map<string, TopicBundle>();
   for (const topicId of partitionCounts.keys()) {
     const members = subscribers.flatMap(({ id, topics }, index) => (topics.has(topicId) ? [{ id, index }] : []));
     if (members.length === 0) continue;
     const key = members.length === subscribers.length ? 'all' : members.map(({ index }) => index).join();
-    const share = shares.get(key);
-    if (share === undefined) shares.set(key, { members: members.map(({ id }) => id), topics: [topicId] });
-    else share.topics.push(topicId);
+    const bundle = bundles.get(key);
+    if (bundle === undefined) bundles.set(key, { members: members.map(({ id }) => id), topics: [topicId] });
+    else bundle.topics.push(topicId);
   }
-  return [...shares.values()].sort((one, other) => one.members.length - other.members.length);
+  return [...bundles.values()].sort((one, other) => one.members.length - other.members.length);
 }
 
-/** Assigns the partitions of one share again. The partitions of other shares count as load. */
+/** Assigns the partitions of one bundle again. The partitions of other bundles count as load. */
 function spread(
   lists: Lists,
-  { members, topics }: Share,
+  { members, topics }: TopicBundle,
   before: ReadonlyMap<string, Partitions>,
   partitionCounts: ReadonlyMap<TopicId, number>,
 ): void {

@@ -51,7 +51,7 @@ export class ConsumerGroup {
   reading: Reading | undefined;
   /** The partitions of the last target assignment, also those of members that have left since then. */
   targetPartitions = 0;
-  /** Whether the load had no memory for the subscriptions and partitions of all members. */
+  /** Whether subscriptions or partitions of members were dropped while the log was replayed, because the node had no memory for them. */
   isIncomplete = false;
   #memberBytes = 0;
   readonly #members = new Map<string, ConsumerMember>();

@@ -6,10 +6,10 @@ import type { TopicId } from '@ottla/base';
 import type { TopicsView } from '../topics-view.ts';
 import type { ConsumerGroup, Reading } from './consumer-group.ts';
 
-/** Compares the topics with those of the last target assignment. */
+/** The topics that the group reads now, each with the partition count that it had when the group began to read it. */
 export function readingNow(group: ConsumerGroup, topics: TopicsView): Reading {
   const before = group.reading ?? readingOfTargets(group);
-  // A topic of these names that the group has not read was created meanwhile.
+  // A topic that was subscribed to but not yet read has been created since then, so all of its partitions count as added.
   const expected = new Set(before.names);
   for (const expression of before.expressions)
     for (const name of group.matches.get(expression)?.topics ?? []) expected.add(name);

@@ -83,7 +83,7 @@ export function advance(turn: Turn, group: ConsumerGroup, member: ConsumerMember
   return earlier;
 }
 
-/** A report is kept in memory, which is counted by the partitions that the member owns. */
+/** Whether the reported partitions are few enough to keep. The memory estimate of a member counts only those that it owns. */
 function isPlausible(reported: NonNullable<Reported>, { assigned, revoking }: MemberAssignment): boolean {
   const owned = assigned.size + countOf(assigned) + revoking.size + countOf(revoking);
   return reported.reduce((sum, { partitions }) => sum + 1 + partitions.length, 0) <= owned + reportedSurplusMax;

@@ -51,7 +51,7 @@ function deleted(group: ConsumerGroup | undefined, record: ConsumerGroupRecord):
 }
 
 function memberOf(group: ConsumerGroup, id: string): ConsumerMember {
-  // `started` sets the timeouts.
+  // `resumeConsumers` sets the timeouts once the log is replayed.
   return (
     group.member(id) ?? {
       id,

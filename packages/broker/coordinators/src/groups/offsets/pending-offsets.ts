@@ -13,7 +13,7 @@ export interface PendingOffset {
  * because compaction keeps that record. So a record that counts removes the pending offsets before it.
  */
 export class PendingOffsets {
-  /** For each partition in the order of the log, one for each producer. */
+  /** The pending offsets of each partition, in the order of the log. Each producer has at most one. */
   readonly #partitions = new Map<string, readonly PendingOffset[]>();
   #size = 0;
   #textBytes = 0;

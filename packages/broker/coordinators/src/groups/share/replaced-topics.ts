@@ -1,5 +1,5 @@
 /**
- * The state of a share group follows its topic through a replacement by a restore. Otherwise all jobs of the point would run again, also
+ * When a restore replaces a topic, the state of its share groups moves to the new topic. Otherwise all restored jobs would run again, also
  * the cancelled ones.
  */
 import type { TopicId } from '@ottla/base';
@@ -10,7 +10,7 @@ import type { Turn } from '../turn.ts';
 import type { ShareGroup } from './share-group.ts';
 import { deleteTopic, storeHead, storePage, storeTopic } from './share-records.ts';
 
-/** A coordinator that was loading during the deletion was not told of it. So this comes before each use of the state. */
+/** Moves the state of all replaced topics. Call it before each use of the state: a coordinator misses deletions while it is loading. */
 export function followReplacedTopics(turn: Turn, group: ShareGroup): void {
   const { topics } = turn;
   for (const id of group.topics.keys())
@@ -18,7 +18,7 @@ export function followReplacedTopics(turn: Turn, group: ShareGroup): void {
       turn.append(leaveTopic(group, id, topics));
 }
 
-/** The topic is deleted. Its state goes last, so the next coordinator can complete a move that was interrupted. */
+/** Moves a deleted topic's state to its replacement, if any. The old state is deleted last, so an interrupted move can be completed. */
 export function leaveTopic(group: ShareGroup, topicId: TopicId, topics: TopicsView): CoordinatorRecord[] {
   const state = group.topics.get(topicId);
   const next = state && topics.continuationOf?.(topicId);

@@ -101,6 +101,7 @@ export function handleShare(
     case 'describeShare':
       turn.replyCommitted('describeShare', to, group && describeShare(group, turn.topics));
   }
+  // A new group that is still at epoch 0 has stored no record, so it is not kept.
   return group?.epoch === 0 ? known : group;
 }
 

@@ -70,6 +70,7 @@ export function writeShare(turn: Turn, group: ShareGroup, input: WriteShareInput
 /** All records from each offset on are unfinished again. */
 export function setShareOffsets(turn: Turn, group: ShareGroup, { offsets }: SetShareOffsetsInput): ErrorCode {
   if (group.size > 0) return ErrorCode.NON_EMPTY_GROUP;
+  // Epoch 0 means that the group has no record yet.
   if (group.epoch === 0) turn.append([raiseEpoch(group)]);
   for (const one of offsets) {
     const { topicId, offset } = one;

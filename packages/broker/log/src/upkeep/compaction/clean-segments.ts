@@ -139,7 +139,7 @@ export class SegmentCleaner {
     return marker.isLone && !hasHorizon ? BatchAction.setHorizon : BatchAction.keep;
   }
 
-  /** The CRC does not cover the base offset. */
+  /** Throws if a batch's offsets are out of order. The CRC does not cover the base offset. */
   #checkOffset(segment: Segment, bytes: Uint8Array, at: number): void {
     const baseOffset = batchBaseOffset(bytes, at);
     const endOffset = batchEndOffset(bytes, at);

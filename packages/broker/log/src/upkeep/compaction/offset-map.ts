@@ -2,6 +2,8 @@
  * The latest offset of each key, by the hash of the key. Its size is fixed when it is created: 20 bytes for each slot,
  * in an open hash table with linear probing.
  */
+
+/** A slot has the relative offset plus 1, where 0 means free, and then the four words of the hash. */
 const slotWords = 5;
 const loadFactor = 0.75;
 const relativeMax = 0xffff_fffe;

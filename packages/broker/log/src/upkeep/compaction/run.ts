@@ -43,7 +43,7 @@ export class CompactionRun {
   usedEndOffset = 0;
   /** The end of the last tombstone or transaction marker that the run has removed because of its age. */
   removedTombstonesEnd = 0;
-  /** The size of the log does not tell this, because appends continue during the run. */
+  /** The bytes that the run has freed. The size of the log does not tell this, because appends continue during the run. */
   removedBytes = 0;
   readonly #isStopped: () => boolean;
   readonly #truncations: number;

@@ -1,5 +1,5 @@
 /**
- * Keeps the mark of the logs in the file `logs/mark`, and reports it to the cluster. A cloned disk or a reverted snapshot has all ids of its
+ * Keeps a growing counter, the mark, in `logs/mark`, and reports it to the cluster. A cloned disk or a reverted snapshot has all ids of its
  * broker, but a lower mark. Its registration then counts as one of a broker that has lost records. So the other replicas keep theirs
  * (INV-COPY-1). The file is in `logs/` because that may be a volume of its own.
  *
@@ -57,7 +57,7 @@ export class DirectoryMarker {
   #wasBehind = false;
   /** The topics that an older copy may have rolled back, until a file lists them. */
   #unsavedTopics: readonly string[] = [];
-  /** A snapshot of a running broker has the epoch of its process. Only the count shows that it is old, so the count keeps growing. */
+  /** Raises the mark periodically. A snapshot of a running broker has the current broker epoch, so only the count shows that it is old. */
   #advances: Repeater | undefined;
   #isClosed = false;
 
@@ -123,7 +123,7 @@ export class DirectoryMarker {
     if (result.kind === 'committed') this.#reportedBytes = sizeBytes;
   }
 
-  /** Undefined if the disk rejects it. A broker with a full disk must still start, so that records can be deleted. */
+  /** Writes the next mark; undefined if that fails. It does not throw, because a broker with a full disk must start to delete records. */
   async #writeNext(): Promise<DirectoryMark | undefined> {
     const { platform, logDirectory } = this.#options;
     const brokerEpoch = this.#brokerEpoch;
@@ -142,7 +142,7 @@ export class DirectoryMarker {
     return mark;
   }
 
-  /** Call it before the mark changes, because no later start can tell that the directory was an older copy. */
+  /** Writes `#unsavedTopics` to a file. Call it before the mark changes: no later start can tell that the directory was an older copy. */
   async #saveTopics(brokerEpoch: BrokerEpoch): Promise<void> {
     if (this.#unsavedTopics.length === 0) return;
     const { platform, logDirectory } = this.#options;

@@ -82,10 +82,10 @@ export class Registration {
   #hasBegun = false;
   #isSuspended = false;
   #isWorking = false;
-  #isAwake = false;
+  #mustCheckAgain = false;
   #pause: Timer | undefined;
   #failures = 0;
-  #reported = '';
+  #lastProblem = '';
   /** The failures since the last successful step. */
   #problems: ThrottledLog | undefined;
   #whenIdle: ((result: ProtocolOutcome) => void)[] = [];
@@ -99,7 +99,7 @@ export class Registration {
       intervalMs: Math.min(heartbeatIntervalMs, sessionTimeoutMs / heartbeatsPerTimeoutMin),
       timeoutMs: sessionTimeoutMs,
       keepAlive: (session) => metadata.keepAlive(session),
-      gone: (session) => this.#lost(session),
+      gone: (session) => this.#onSessionLost(session),
       late: options.silent,
       caughtUp: () => metadata.caughtUp(),
     });
@@ -109,7 +109,7 @@ export class Registration {
   get problem(): string | undefined {
     const { self, metadata } = this.#options;
     const there = ownRegistration(self, metadata.image());
-    if (there === undefined) return this.#reported === '' ? 'the broker is not registered' : this.#reported;
+    if (there === undefined) return this.#lastProblem === '' ? 'the broker is not registered' : this.#lastProblem;
     if (there.fenced) return 'the broker is fenced';
     if (this.hasContact) return undefined;
     return 'the metadata leader has not answered for the whole session timeout';
@@ -159,7 +159,7 @@ export class Registration {
     this.#isSuspended = true;
     this.#heartbeat.end();
     this.#state = { ...this.#state, session: undefined };
-    if (session !== undefined) void this.#do({ kind: 'endSessions', sessionIds: [session] });
+    if (session !== undefined) void this.#perform({ kind: 'endSessions', sessionIds: [session] });
   }
 
   /** Registers again, as after a lost session. */
@@ -218,7 +218,7 @@ export class Registration {
   }
 
   #wake(): void {
-    this.#isAwake = true;
+    this.#mustCheckAgain = true;
     this.#pause?.cancel();
     this.#pause = undefined;
     if (!this.#isWorking) this.#options.platform.timers.soon(() => void this.#work());
@@ -227,16 +227,16 @@ export class Registration {
   async #work(): Promise<void> {
     if (this.#isWorking) return;
     this.#isWorking = true;
-    while (this.#isAwake && this.#hasBegun && !this.#isSuspended) {
-      this.#isAwake = false;
+    while (this.#mustCheckAgain && this.#hasBegun && !this.#isSuspended) {
+      this.#mustCheckAgain = false;
       const step = nextStep(this.#options.self, this.#state, this.#options.metadata.image());
-      if (step.kind === 'idle') this.#arrived();
-      else this.#take(await this.#do(step));
+      if (step.kind === 'idle') this.#onAimReached();
+      else this.#handleResult(await this.#perform(step));
     }
     this.#isWorking = false;
   }
 
-  #arrived(): void {
+  #onAimReached(): void {
     if (this.#state.aim === 'active' && !this.#state.wasRegistered) {
       this.#state = { ...this.#state, wasRegistered: true };
       this.#options.registered();
@@ -244,22 +244,22 @@ export class Registration {
     this.#settle(success);
   }
 
-  #take(done: Done): void {
+  #handleResult(done: Done): void {
     if (done.kind === 'done') {
-      this.#reported = '';
+      this.#lastProblem = '';
       this.#problems = undefined;
       this.#failures = 0;
-      this.#isAwake = true;
+      this.#mustCheckAgain = true;
       return;
     }
-    this.#notify(done.outcome, done.kind === 'retry' ? retryGraceMs : 0);
+    this.#logProblem(done.outcome, done.kind === 'retry' ? retryGraceMs : 0);
     const isFinal = done.outcome.code === ErrorCode.KAFKA_STORAGE_ERROR;
     const isFirst = this.#state.aim === 'active' && !this.#state.wasRegistered;
     if (isFinal || (isFirst && done.kind === 'refused')) {
       this.#settle(done.outcome);
       return;
     }
-    if (this.#isAwake) return;
+    if (this.#mustCheckAgain) return;
     this.#failures += 1;
     const pauseMs = backoffMs(
       { firstMs: registrationPauseMsMin, maxMs: registrationPauseMsMax },
@@ -269,14 +269,14 @@ export class Registration {
     this.#pause = this.#options.platform.timers.after(pauseMs, () => this.#wake());
   }
 
-  #notify({ message }: ProtocolOutcome, graceMs: number): void {
+  #logProblem({ message }: ProtocolOutcome, graceMs: number): void {
     const { logger, clock } = this.#options.platform;
-    this.#reported = message;
+    this.#lastProblem = message;
     this.#problems ??= new ThrottledLog(logger, clock);
     this.#problems.warn(message, 'broker.registration.waits', { reason: message }, graceMs);
   }
 
-  #do(step: WorkStep): Promise<Done> {
+  #perform(step: WorkStep): Promise<Done> {
     switch (step.kind) {
       case 'endSessions':
         return this.#submit({ kind: 'endSessions', sessionIds: step.sessionIds, reason: 'closed' }, () => success);
@@ -370,7 +370,7 @@ export class Registration {
     return { kind: retriableCodes.has(taken.code) ? 'retry' : 'refused', outcome: taken };
   }
 
-  #lost(session: SessionId): void {
+  #onSessionLost(session: SessionId): void {
     this.#options.platform.logger.warn('broker.session.lost', { session });
     this.#heartbeat.end();
     this.#state = { ...this.#state, session: undefined };
