@@ -217,8 +217,9 @@ function mayRun(entry: Entry): boolean {
   return true;
 }
 
+/** The event time decides, as in `precedes`. A record with a late stamp could otherwise block the earliest record of the application. */
 function isHeldBack(entry: Entry): boolean {
-  for (const output of entry.outputs) if (output.holdsBack(stampTimeOf(entry))) return true;
+  for (const output of entry.outputs) if (output.holdsBack(entry.input.rank)) return true;
   return false;
 }
 

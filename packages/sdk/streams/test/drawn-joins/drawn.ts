@@ -121,7 +121,11 @@ export class DrawnJoins {
       hasDeletions: true,
       ...wishes,
     });
-    const table = this.topology.table(topic, ttlMs === undefined ? {} : { ttlMs }) as Table<unknown, number>;
+    const history = this.#below(4) === 0 && { historyMs: 1 + this.#below(200) };
+    const table = this.topology.table(topic, { ...history, ...(ttlMs !== undefined && { ttlMs }) }) as Table<
+      unknown,
+      number
+    >;
     return {
       table,
       rows: latest(topic.records, ttlMs),

@@ -1,0 +1,71 @@
+/** Whatever the timestamps are, sorting loses no record, repeats none, swaps none of one partition, and stops no task. */
+import { expect, test } from 'vitest';
+import { Topology } from '../../src/index.ts';
+import { Simulation, seeded } from '../simulation.ts';
+
+const runsPerSeed = 20;
+
+const [firstSeed = 1, lastSeed = firstSeed] = (process.env['OTTLA_SEED'] ?? '1-2').split('-').map(Number);
+const numbers = Array.from(
+  { length: (lastSeed - firstSeed + 1) * runsPerSeed },
+  (_, index) => firstSeed * runsPerSeed + index,
+);
+
+function joining(): Topology {
+  const topology = new Topology();
+  const rows = topology.table('rows');
+  const sizes = rows.groupBy((_key, value) => [`k${Number(value) % 3}`, value]).count('sizes');
+  sizes.toStream().to('sizes');
+  topology
+    .stream('events')
+    .leftJoin(rows, (value) => value)
+    .selectKey(() => 'k0')
+    .leftJoin(sizes, (value) => value, { name: 'sized' })
+    .selectKey(() => 'k1')
+    .leftJoin(rows, (value) => value, { name: 'again' })
+    .to('out');
+  return topology;
+}
+
+test.each(numbers)(
+  'records with any timestamps pass a chain of joins once, and in the order of their partition: %i',
+  (number) => {
+    const below = seeded(number);
+    const simulation = new Simulation(
+      joining(),
+      new Map(['events', 'rows'].map((topic) => [topic, 3])),
+      below(2) === 0 ? 3 : undefined,
+    );
+    const written: number[][] = [[], [], []];
+    const rows = new Map<string, number>();
+    const write = (count: number): void => {
+      const timestamp = 1_000 + count + [0, 0, -below(20), -below(1_000), below(100_000)][below(5)]!;
+      const record = { value: Buffer.from(String(count)), timestamp };
+      const key = `k${below(9)}`;
+      const partition = below(3);
+      if (below(2) === 0) {
+        rows.set(key, count);
+        simulation.append({ ...record, topic: 'rows', key: Buffer.from(key) });
+      } else {
+        written[partition]!.push(count);
+        simulation.append({ ...record, topic: 'events', key: null, partition });
+      }
+    };
+
+    for (let step = 0; step < 600; step += 1) {
+      const runner = simulation.runners[below(simulation.runners.length)]!;
+      if (below(3) === 0) write(step);
+      simulation.run(runner, () => below(8));
+      if (below(2) === 0) simulation.listen(simulation.runners[0]!, simulation.runners);
+      if (below(30) === 0) simulation.crash(runner);
+      else if (below(2) === 0) simulation.commit(runner);
+    }
+    simulation.drain();
+
+    const found = simulation.log('out', 0).map(({ value }) => Number(String(value)));
+    expect(written.map((own) => found.filter((value) => own.includes(value)))).toEqual(written);
+    const sizes = new Map(simulation.log('sizes', 0).map(({ key, value }) => [String(key), Number(String(value))]));
+    const sizeOf = (group: number): number => [...rows.values()].filter((value) => value % 3 === group).length;
+    expect([0, 1, 2].map((group) => sizes.get(`k${group}`) ?? 0)).toEqual([0, 1, 2].map(sizeOf));
+  },
+);
