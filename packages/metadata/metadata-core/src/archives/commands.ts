@@ -49,7 +49,7 @@ export const BeginTopicRestore = variant('beginTopicRestore', {
   /** A topic that is deleted in the same step, so that no client can create the name in between. */
   replacedId: orUndefined(text<TopicId>()),
   source: restoreSource,
-  /** Missing below the feature level of lives. */
+  /** The source topic's incarnation and its end offsets at the point. Missing below the feature level of `topicLives`. */
   sourceLife: optional(object({ life: topicLife, endOffsets: list(integer()) })),
   /** The seal that the replaced topic must still have, and its ends under that seal. */
   sealed: optional(SealedEnds),

@@ -21,7 +21,7 @@ import { planTopicsAsGiven } from '../topics/plan-create.ts';
 import { planDeleteTopics } from '../topics/plan-delete.ts';
 import type { AdvanceTopicRestore, ArchiveReply, BeginTopicRestore, SealTopic } from './commands.ts';
 
-/** The replaced topic stays if the new one cannot be created. */
+/** Deletes the replaced topic and creates the new one in one step. The replaced topic stays if the new one cannot be created. */
 export function planBeginTopicRestore(
   image: MetadataImage,
   command: BeginTopicRestore,
@@ -111,7 +111,7 @@ function sealProblem(image: MetadataImage, { replacedId, sealed }: BeginTopicRes
   );
 }
 
-/** Two leaders may report the same step. It is counted once. */
+/** Records a finished step of a restore. It is counted once, even if two leaders report it. */
 export function planAdvanceTopicRestore(image: MetadataImage, command: AdvanceTopicRestore): Plan<ArchiveReply> {
   const { topicId, list, partition, counts } = command;
   const isOpen = image.topics.get(topicId)?.restore?.[list].includes(partition) === true;

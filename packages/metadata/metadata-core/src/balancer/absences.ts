@@ -49,12 +49,12 @@ export class Absences {
     for (const id of ids) if (this.#away.has(id)) this.#mayHaveServed.add(id);
   }
 
-  /** Of the brokers that are out of service. */
+  /** For how long each broker that is out of service has been away. */
   awayMs(nowMs: number): ReadonlyMap<BrokerId, number> {
     return new Map([...this.#away].map(([id, { sinceMs, earlierMs }]) => [id, earlierMs + nowMs - sinceMs]));
   }
 
-  /** Such a broker must not get its share back at each return. */
+  /** Whether a returned broker keeps crashing. It must not get its share of the replicas back at each return. */
   hasCrashLoop(nowMs: number): boolean {
     return [...this.#returned.values()].some(({ isInCrashLoop, recoveredMs }) => isInCrashLoop && nowMs < recoveredMs);
   }

@@ -1,4 +1,4 @@
-/** A plan while the goals add to it. */
+/** Collects the moves and obstacles of a plan while the balancer's goals add to it. */
 import { obstaclePartitionsNamedMax, plannedMovesMax } from '../limits.ts';
 import type { PartitionName } from '../partitions/election-commands.ts';
 import type { MoveReason } from '../state/partition.ts';

@@ -135,10 +135,10 @@ export class Layout {
 
   /** `to` takes the position of `from`. */
   move(partition: PartitionPlacement, from: BrokerLoad, to: BrokerLoad): void {
-    this.#count(partition, -1);
+    this.#addToCounts(partition, -1);
     partition.brokers = partition.brokers.map((broker) => (broker === from ? to : broker));
     partition.isFree = false;
-    this.#count(partition, 1);
+    this.#addToCounts(partition, 1);
     from.volume.usedBytes -= bytesOn(from, partition);
     to.volume.usedBytes += partition.bytes;
     to.volume.peakBytes += partition.bytes;
@@ -150,10 +150,10 @@ export class Layout {
       volume.usedBytes += partition.bytes;
       volume.peakBytes += partition.bytes;
     }
-    this.#count(partition, -1);
+    this.#addToCounts(partition, -1);
     partition.brokers = brokers;
     partition.isFree = false;
-    this.#count(partition, 1);
+    this.#addToCounts(partition, 1);
   }
 
   #add(topicPlacement: TopicPlacement, index: number, state: PartitionState): void {
@@ -181,12 +181,12 @@ export class Layout {
       broker.partitions.push(partition);
       broker.volume.usedBytes += bytesOn(broker, partition);
     }
-    this.#count(partition, 1);
+    this.#addToCounts(partition, 1);
     topicPlacement.partitions.push(partition);
     if (reassignment !== undefined) this.moving.push(partition);
   }
 
-  #count(partition: PartitionPlacement, by: 1 | -1): void {
+  #addToCounts(partition: PartitionPlacement, by: 1 | -1): void {
     const { counts, leaders } = partition.topicPlacement;
     for (const broker of partition.brokers) {
       broker.count += by;

@@ -46,7 +46,7 @@ export function* planRound(input: BalancerInput): Steps<Round> {
   }
   const outline = { draft, running, halt: haltOf(layout), delay: delayOf(layout) };
   const cancelled = running.filter(({ isFutile }) => isFutile).map((move) => changeOf(move, undefined));
-  const begun = beginning(outline).map((move) =>
+  const begun = movesToBegin(outline).map((move) =>
     changeOf(
       move,
       move.partition.brokers.map(({ id }) => id),
@@ -69,7 +69,7 @@ function copyOf({ partition, to, stalledBy }: RunningMove): Copy {
  * The first moves of the plan, because later ones rely on them. A move that waits for a broker copies nothing and does not count.
  * Half of the moves are kept for repairs, so that a repair need not wait for large partitions that move for a lesser reason.
  */
-function beginning({ draft, running, delay }: Outline): readonly Move[] {
+function movesToBegin({ draft, running, delay }: Outline): readonly Move[] {
   const { movesMax } = draft.layout.input.settings;
   const busy: Move[] = running.filter(isCopy);
   const before = busy.length;

@@ -4,7 +4,7 @@ import type { Cause, Draft } from './draft.ts';
 import type { BrokerLoad, Layout, PartitionPlacement, Steps } from './layout.ts';
 import { cheapest, fits, isDamagedOn, leaderOf, mayReplace, successorCost } from './rules.ts';
 
-/** Goes on when the plan is full, to find all obstacles. A partition gets one new replica at a time. */
+/** Plans the repairs, one per partition. It continues when the plan is full, to find all obstacles. */
 export function* replaceLost(draft: Draft): Steps {
   const { layout } = draft;
   for (const { partition, from } of yield* mostEndangeredFirst(layout)) {

@@ -21,7 +21,7 @@ export function haltOf(layout: Layout): Halt | undefined {
   return summary === undefined ? undefined : { state: 'stopped', summary };
 }
 
-/** Only brokers in service count. Otherwise one that was lost during an upgrade would never be replaced. */
+/** Why an upgrade stops the balancer. Only brokers in service count, or one lost during an upgrade would never be replaced. */
 function upgradeText({ input, brokers }: Layout): string | undefined {
   const { image, version } = input;
   if (!hasCapability(image, 'balancer'))

@@ -16,7 +16,7 @@ export function isDamagedOn({ disk }: BrokerLoad, { topicPlacement, index }: Par
   return disk?.damaged.get(topicPlacement.topic.id)?.includes(index) === true;
 }
 
-/** For all goals but the replacement of lost replicas. A move would delete damaged files that may have the only copy of a batch. */
+/** Whether a partition may move for any goal but a repair. A move would delete damaged files that may have the only copy of a batch. */
 export function isMovable(layout: Layout, partition: PartitionPlacement): boolean {
   if (!partition.isFree || partition.state.placedByHand === true || leaderOf(layout, partition) === undefined)
     return false;
@@ -40,7 +40,7 @@ export function fillPercentOf({ input }: Layout): number {
   return input.settings.diskPercentMax - diskMarginPercent;
 }
 
-/** With a margin below the limit of disks, so that the replica need not move on soon. A move within a host frees its room again. */
+/** Whether the broker has room for the replica, with a margin so that it need not move on soon. A move within a host needs none. */
 export function hasRoom(layout: Layout, broker: BrokerLoad, { bytes, brokers }: PartitionPlacement): boolean {
   const isWithinHost = brokers.some(({ hostId }) => hostId === broker.hostId);
   const percent = isWithinHost ? layout.input.settings.diskPercentMax : fillPercentOf(layout);

@@ -17,7 +17,7 @@ export function* runningMoves(draft: Draft): Steps<readonly RunningMove[]> {
   for (const partition of draft.layout.moving) {
     const reason = partition.state.reassignment?.origin;
     if (reason === undefined || reason === 'hand' || reason === 'growth') noteBlockingMove(draft, partition);
-    else moves.push(...judged(draft, partition, reason));
+    else moves.push(...judgeMove(draft, partition, reason));
     yield partition.brokers.length;
   }
   return moves;
@@ -31,7 +31,7 @@ function noteBlockingMove(draft: Draft, partition: PartitionPlacement): void {
   if (broker !== undefined) draft.block('operatorMove', { reason: 'repair', broker }, partition);
 }
 
-function judged(draft: Draft, partition: PartitionPlacement, reason: MoveReason): readonly RunningMove[] {
+function judgeMove(draft: Draft, partition: PartitionPlacement, reason: MoveReason): readonly RunningMove[] {
   const { layout } = draft;
   const [[toId], [fromId]] = [partition.state.reassignment?.adding ?? [], partition.state.reassignment?.removing ?? []];
   if (toId === undefined || fromId === undefined) return [];

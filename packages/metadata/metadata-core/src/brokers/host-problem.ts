@@ -35,7 +35,7 @@ export function forgottenHostProblem(image: MetadataImage, brokerId: BrokerId): 
   );
 }
 
-/** If broker 3 named 2, and 2 named 1, one machine would count as the hosts 1 and 2. */
+/** Checks that `hostId` is a host's first node. If broker 3 named 2, and 2 named 1, one machine would count as two hosts. */
 function namingProblem(image: MetadataImage, brokerId: BrokerId, hostId: BrokerId): string | undefined {
   if (!Number.isInteger(hostId) || hostId < 0 || hostId > 2 ** 31 - 1)
     return `A host has the id of its first node, a whole number from 0 to 2147483647, not ${hostId}.`;

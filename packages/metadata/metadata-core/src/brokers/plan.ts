@@ -94,7 +94,7 @@ function leadsAnything(image: MetadataImage, broker: BrokerRegistration): boolea
   return false;
 }
 
-/** If the broker returns, its disk may be empty, so its replicas are not eligible leaders. It may get new replicas then. */
+/** Unregisters and uncordons a broker. Its replicas stop being eligible leaders, because it may return with an empty disk. */
 export function planUnregisterBroker(
   image: MetadataImage,
   command: UnregisterBroker,

@@ -19,6 +19,7 @@ import { weighCandidate } from '../state/weights.ts';
 import type { Campaign, CampaignReply, Resign, ResignReply } from './commands.ts';
 import { candidateOf, leaderOf } from './read.ts';
 
+/** The token of a candidate that does not lead, and the revisions in a refusal. */
 const never = 0 as Revision;
 
 export function planCampaign(image: MetadataImage, command: Campaign, context: PlanContext): Plan<CampaignReply> {

@@ -5,6 +5,7 @@ import type { SessionId } from '../state/session.ts';
 
 /** The leader of an election, or the holder of a lock. */
 export function leaderOf(image: MetadataImage, election: ElectionId): Candidate | undefined {
+  // A token of 0 means that the candidate is still waiting.
   for (const first of valuesWithPrefix(image.coordination.candidates, electionPrefix(election)))
     return first.token === 0 ? undefined : first;
   return undefined;

@@ -63,7 +63,7 @@ function topicRecords(
   return [...records, { kind: 'configSet', resource, name: minIsr, value: undefined }];
 }
 
-/** During a move within the host, it has two replicas, and the new one may be nearly empty. */
+/** The host's most complete replica. During a move within the host there are two, and the new one may be nearly empty. */
 function keptReplica(state: PartitionState, host: readonly BrokerId[]): BrokerId | undefined {
   const { leader, isr, eligibleLeaders, replicas, reassignment } = state;
   return [leader, ...isr, ...eligibleLeaders, ...(reassignment?.removing ?? []), ...replicas].find((id) =>
@@ -71,7 +71,7 @@ function keptReplica(state: PartitionState, host: readonly BrokerId[]): BrokerId
   );
 }
 
-/** With the lost replicas, the partition would wait for them, because `min.insync.replicas` counts those that are in sync. */
+/** Makes `self` the only replica. If the lost ones stayed, `min.insync.replicas` would make the partition wait for them. */
 function soleReplica({ isr, eligibleLeaders, ...state }: PartitionState, self: BrokerId): PartitionState {
   return {
     replicas: [self],

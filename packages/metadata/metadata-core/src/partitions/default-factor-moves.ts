@@ -17,7 +17,7 @@ interface Move {
   readonly state: PartitionState;
 }
 
-/** The operator may have chosen a factor while the growth was planned. The added replicas also need memory on every node. */
+/** Refuses a growth if the operator has chosen a factor since it was planned, or if the nodes lack memory for the replicas. */
 export function growthProblem(
   image: MetadataImage,
   { heapBytesMax }: PlanContext,

@@ -188,7 +188,7 @@ interface Failover {
 function electLeader(state: PartitionState, failover: Failover, rules: ElectionRules): PartitionState {
   if (state.comparison !== undefined) return nextState(state, {}, rules.of(failover.topic));
   const next = withoutInactive(state, failover, rules);
-  return next.leader === noBroker ? next : withoutHoldUps(next, failover, rules);
+  return next.leader === noBroker ? next : withoutSilentMembers(next, failover, rules);
 }
 
 function withoutInactive(state: PartitionState, { topic, successor }: Failover, rules: ElectionRules): PartitionState {
@@ -209,7 +209,11 @@ const inSyncMin = 2;
  * for them. They stay in the ISR if the others could not commit records. An ISR is reduced to one member only when a broker
  * is fenced, because a short silence is no proof that its replica is lost.
  */
-function withoutHoldUps(state: PartitionState, { topic, successor }: Failover, rules: ElectionRules): PartitionState {
+function withoutSilentMembers(
+  state: PartitionState,
+  { topic, successor }: Failover,
+  rules: ElectionRules,
+): PartitionState {
   const rest = state.isr.filter((id) => !rules.holdsUp(id, state));
   if (rest.length === state.isr.length) return state;
   const ofTopic = rules.of(topic);

@@ -99,7 +99,7 @@ export function nextState(state: PartitionState, wanted: PartitionChangeWanted, 
   const [preferred = noBroker] = placement.replicas;
   const electsPreferred = keepsLeader && wantsPreferred && preferred !== state.leader && canLead(preferred);
   const recovering = elected.isUnclean || (wanted.recovering ?? state.recovering);
-  const next = numbered(state, {
+  const next = withNextEpochs(state, {
     ...placement,
     ...elected,
     recovering,
@@ -229,7 +229,7 @@ function electComplete(
  * Increases the epochs. The leader epoch also increases when a replica was removed, so that its requests from the
  * earlier epoch are refused.
  */
-function numbered(
+function withNextEpochs(
   state: PartitionState,
   next: Placement &
     Omit<Elected, 'isUnclean'> &

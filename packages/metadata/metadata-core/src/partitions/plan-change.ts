@@ -72,9 +72,9 @@ function memberProblem(
     return outcome(ErrorCode.INVALID_REQUEST, 'A leader can end the recovery of its partition, but not start one.');
   for (const { brokerId, brokerEpoch } of command.isr) {
     const broker = image.brokers.get(brokerId);
-    const sameLife = brokerEpoch === -1 || broker?.epoch === brokerEpoch;
+    const hasSameEpoch = brokerEpoch === -1 || broker?.epoch === brokerEpoch;
     const joins = !state.isr.includes(brokerId);
-    if (!sameLife || (joins && !isActive(broker)))
+    if (!hasSameEpoch || (joins && !isActive(broker)))
       return outcome(ErrorCode.INELIGIBLE_REPLICA, `Broker ${brokerId} is fenced, is stopping, or has restarted.`);
   }
   return undefined;

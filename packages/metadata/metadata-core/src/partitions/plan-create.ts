@@ -103,7 +103,7 @@ function replicationFactorOf({ partitions: [first] }: TopicState): number {
   return first === undefined ? 1 : first.replicas.length - (first.reassignment?.removing.length ?? 0);
 }
 
-/** Two sites may each add the same partition. Their logs are compared by leader epochs, so these must differ. */
+/** The records of the new partitions. They start at this site's leader epoch, because two sites may each add the same partition. */
 function recordsOf(
   topic: TopicState,
   grown: Extract<Assigned, { ok: true }>,

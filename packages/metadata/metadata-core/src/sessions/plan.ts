@@ -37,7 +37,7 @@ export function planOpenSession(
   };
 }
 
-/** A broker needs a session to serve at all, also to delete what has filled the heap. */
+/** Checks the heap budget. Brokers are exempt: they need a session to serve, even to delete what has filled the heap. */
 function heapProblem(image: MetadataImage, command: OpenSession, context: PlanContext): ProtocolOutcome | undefined {
   if (command.owner.startsWith(brokerOwnerStart)) return undefined;
   return new HeapBudget(image, context).take('sessions', weighSession(command));

@@ -32,7 +32,7 @@ const phases: Readonly<Record<SitePhase, { readonly next: readonly SitePhase[]; 
   drillEnding: { next: ['following'], words: 'is ending a drill' },
 };
 
-/** A site that has no point of its successor must leave out the numbers that this one has left out, and then its own. */
+/** The eras of ids and tokens to skip if the other site's latest era is unknown: those that it has skipped, and those it has used. */
 const withUnseenEra = 2;
 
 /** The reason to refuse a request that does not fit this phase. */
@@ -95,7 +95,7 @@ export function planPhase(
   }
 }
 
-/** Holders of locks and workers of Connect so learn that they must stop. */
+/** Ends the sessions of clients, so that lock holders and Connect workers learn that they must stop. */
 export function endedClientSessions({ coordination }: MetadataImage): MetadataRecord[] {
   return [...coordination.sessions.values()]
     .filter(({ owner }) => !owner.startsWith(brokerOwnerStart))
@@ -143,7 +143,7 @@ function planCutBack(
   return planned([{ kind: 'leaderEpochsRaised', leaderEpoch }, siteRecord(site, { phase, leaderEpoch, ...promoted })]);
 }
 
-/** Their leaders have set their records aside. */
+/** Removes the topics and partitions created after the recovery point. Their leaders have set their records aside. */
 function createdAfterPoint({ topics }: MetadataImage, { ranges }: StandbyState): MetadataRecord[] {
   return [...topics.values()].flatMap(({ id: topicId, partitions }): MetadataRecord[] => {
     const count = ranges.get(topicId)?.endOffsets.length;
@@ -152,14 +152,14 @@ function createdAfterPoint({ topics }: MetadataImage, { ranges }: StandbyState):
   });
 }
 
-/** The other site then has the only copy of these topics, and sets all of it aside when it returns. */
+/** Empties the point's ranges of topics deleted here. The other site has their only copy, and sets it aside when it returns. */
 function deletedFromPoint({ topics }: MetadataImage, { ranges }: StandbyState): MetadataRecord[] {
   return [...ranges.keys()]
     .filter((topicId) => !topics.has(topicId))
     .map((topicId) => ({ kind: 'pointRangesSet', topicId, ranges: { startOffsets: [], endOffsets: [] } }));
 }
 
-/** The other site may have assigned tokens and ids after the point, and may still do so. */
+/** How many eras of tokens and ids to skip, because the other site may have assigned some after the point. */
 function skippedEras({ point }: StandbyState): number {
   return point?.generation === unknownGeneration ? withUnseenEra : 1;
 }
@@ -183,7 +183,7 @@ function skippedSchemaIds({ registry }: MetadataImage, eras: number): MetadataRe
   };
 }
 
-/** Offsets after the point mean something else on the other site, and programs may have stored them. */
+/** Gives each topic a new incarnation (life), because offsets after the point mean other records on the other site. */
 function newLives({ topics }: MetadataImage, { ranges }: StandbyState, context: PlanContext): MetadataRecord[] {
   return [...topics.values()].flatMap((topic): MetadataRecord[] => {
     const endOffsets = ranges.get(topic.id)?.endOffsets;

@@ -12,7 +12,7 @@ export interface TopicState {
   readonly partitions: readonly PartitionState[];
   /** Missing for an internal topic, one from below the level of `replicaGrowth`, and one that a standby has copied. */
   readonly replicationSource?: ReplicationSource;
-  /** Missing in the first life of a topic. Read it with `lifeOf`. */
+  /** The topic's incarnation; a restore or re-creation begins a new one. Missing in the first. Read it with `lifeOf`. */
   readonly life?: TopicLife;
   /** Missing unless a restore is about to replace the topic. */
   readonly seal?: TopicSeal;

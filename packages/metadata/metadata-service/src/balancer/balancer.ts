@@ -54,7 +54,7 @@ export interface BalancerOptions {
     'subscribe'
   >;
   readonly balancerPlanner?: BalancerPlanner | undefined;
-  /** Only to the gate of this node, so that a former leader changes nothing. Never rejects. */
+  /** Submits locally and never forwards, so that a former leader changes nothing. Never rejects. */
   readonly submit: (command: ReassignPartitions) => Promise<SubmitResult<ReassignPartitionsReply>>;
   /** Never rejects. */
   readonly askLeader: (command: BalancerCommand) => Promise<Result>;
@@ -185,7 +185,7 @@ export class Balancer implements BalancerAccess {
   async #round(term: Term): Promise<void> {
     term.isWarm = true;
     term.isInRound = true;
-    // A single broker has no other for its replicas, and may have a million partitions.
+    // Skip the plan with a single broker: no replica can move, and there may be a million partitions to examine.
     const isIdle = this.#settings().mode === 'off' || this.#options.committed.image.brokers.size < 2;
     if (isIdle) term.status = undefined;
     const round = isIdle ? undefined : await this.#plan(term, 0);
@@ -198,7 +198,7 @@ export class Balancer implements BalancerAccess {
     term.isInRound = false;
   }
 
-  /** Callers share a plan, because each one takes the time of the leader. Undefined if the term has ended or the planner has failed. */
+  /** Plans a round, or reuses a recent plan, because planning is costly. Undefined if the term has ended or the planner has failed. */
   async #plan(term: Term, ageMsMax: number): Promise<Round | undefined> {
     const { committed, platform, logger, balancerPlanner = planRound } = this.#options;
     const wanted = committed.image;
@@ -286,6 +286,7 @@ const planFailed: Result = {
   ),
 };
 
+/** Wraps a reply that wrote nothing to the log. Position -1 means that the caller need not wait for its image. */
 function replyOf(reply: object): Result {
   return { kind: 'committed', reply: reply as never, position: -1 as never };
 }

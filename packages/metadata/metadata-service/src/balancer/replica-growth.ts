@@ -1,4 +1,4 @@
-/** The shell of `planGrowth`, for one leadership of this node. It has no timer while no topic is due to grow. */
+/** Adds replicas to topics as `planGrowth` decides, during one leadership of this node. It has no timer while no topic is due to grow. */
 import { ErrorCode, type Logger, messageOf, type Platform, succeeded, type Timer } from '@ottla/base';
 import {
   type BalancerInput,
@@ -26,7 +26,7 @@ interface ReplicaGrowthOptions {
 
 export class ReplicaGrowth {
   readonly #options: ReplicaGrowthOptions;
-  /** Undefined if the brokers or their configs have changed since the last check, which reads all partitions. */
+  /** Whether a topic needs more replicas. It is cached, because the check reads all partitions; undefined if it must be checked again. */
   #isDue: boolean | undefined;
   #timer: Timer | undefined;
   #isInRound = false;

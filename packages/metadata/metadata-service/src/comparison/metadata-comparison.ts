@@ -37,7 +37,7 @@ export class MetadataComparison {
   /** The service for the peer port. */
   readonly registration: RpcRegistration;
   readonly #options: MetadataComparisonOptions;
-  /** Those with a call in flight. */
+  /** The channels with a call in flight. */
   readonly #channels = new Set<RpcChannel>();
   #onDifference: OnDifference = () => undefined;
   /** Undefined during a comparison, so that there is one at a time. */
@@ -45,7 +45,7 @@ export class MetadataComparison {
   #isStopped = false;
   #hasCaughtUp = false;
   /** The next comparison is due after this time, or when `situationOf` changes. */
-  #next = { inMs: 0, situation: '' };
+  #nextComparison = { inMs: 0, situation: '' };
   #disputes = 0;
   #difference: string | undefined;
   #whenAccepted: (() => void) | undefined;
@@ -113,7 +113,7 @@ export class MetadataComparison {
     const isSettled = this.#whenAccepted === undefined && this.#disputes === 0;
     const pauseMs = isAlone && isSettled ? comparisonAloneMs : comparisonRetryMs;
     this.#timer = alignedTimers(platform.timers, platform.clock).after(pauseMs, () => {
-      this.#next.inMs -= pauseMs;
+      this.#nextComparison.inMs -= pauseMs;
       void this.#compareIfDue();
     });
   }
@@ -127,8 +127,8 @@ export class MetadataComparison {
       const verdict = await this.#compare(status);
       if (this.#isStopped) return;
       const isUrgent = verdict.kind === 'disputed' && this.#difference === undefined;
-      this.#next = { inMs: isUrgent ? 0 : comparisonMs, situation: situationOf(status) };
-      this.#follow(verdict);
+      this.#nextComparison = { inMs: isUrgent ? 0 : comparisonMs, situation: situationOf(status) };
+      this.#applyVerdict(verdict);
       if (verdict.kind === 'accepted' && whenAccepted !== undefined) {
         this.#whenAccepted = undefined;
         this.#hasCaughtUp = true;
@@ -140,7 +140,9 @@ export class MetadataComparison {
 
   #isDue(status: RaftStatus): boolean {
     if (this.#whenAccepted !== undefined && this.#difference === undefined) return true;
-    return status.commit > 0 && (this.#next.inMs <= 0 || this.#next.situation !== situationOf(status));
+    return (
+      status.commit > 0 && (this.#nextComparison.inMs <= 0 || this.#nextComparison.situation !== situationOf(status))
+    );
   }
 
   async #compare(status: RaftStatus): Promise<Verdict> {
@@ -163,7 +165,7 @@ export class MetadataComparison {
     return judge(own, peers, [...new Set(supporters.map(({ nodeId }) => nodeId))]);
   }
 
-  #follow(verdict: Verdict): void {
+  #applyVerdict(verdict: Verdict): void {
     const { platform, checksums } = this.#options;
     if (verdict.kind === 'accepted') {
       if (this.#difference !== undefined) platform.logger.info('metadata.agrees');
@@ -191,7 +193,7 @@ export class MetadataComparison {
     return peers.flatMap((peer) => (peer === undefined || peer.nodeId === own ? [] : [peer]));
   }
 
-  /** The own feature level does not matter here: a forked node may have missed the entry that raised it. */
+  /** Asks one node for its checksum. The local feature level is not checked: a forked node may have missed the entry that raised it. */
   async #ask(address: string, position: number): Promise<PeerView | undefined> {
     const { clusterId, platform } = this.#options;
     const endpoint = peerEndpointOf(address);

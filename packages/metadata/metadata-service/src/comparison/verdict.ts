@@ -85,7 +85,7 @@ function areOfOwnCluster({ status: { leader, membership } }: OwnView, supporters
   return (leader !== undefined && supporters.includes(leader)) || isMajority(supporters, membership.voters);
 }
 
-/** Such a voter also leads, and is no reason to stop serving. */
+/** Whether the peer leads a separate cluster, such as a voter that was recovered alone. That is no reason to stop serving. */
 function isOfOtherCluster(own: OwnView, { members, voters }: PeerView): boolean {
   return !members.includes(own.status.id) && !areOfOwnCluster(own, voters);
 }

@@ -100,7 +100,7 @@ export function lastingCalls(facts: IdentityFacts): readonly Call[] {
     .filter((call) => knowing.some(({ address }) => address === call.address));
 }
 
-/** Whether its own log has the node where it would ask to be. */
+/** Whether the membership already has this node in the role that its settings ask for, and a learner also at its address. */
 export function isMemberAsConfigured(
   { nodeId, address, joinsAs }: NodeFacts,
   { voters, learners, labels }: Membership,
@@ -112,14 +112,14 @@ export function committedEntryOf({ commit, commitTerm, lastCommitTerm }: Introdu
   return { index: commit as LogIndex, term: Math.max(commitTerm, lastCommitTerm) as Term };
 }
 
-/** Only these may be probed, or stored as peers. A stored peer opens the peer port to callers without a certificate. */
+/** The calls from verified nodes. Only these may be probed or stored: a stored peer opens the port to callers without a certificate. */
 function verifiedCalls({ calls }: IdentityFacts): readonly Call[] {
   return calls.filter(({ isUnverified }) => !isUnverified);
 }
 
 /**
- * Anyone can make an unverified call, so it must not stop an established cluster. But while a running cluster is being secured, the
- * peers of its empty first node may have no certificates yet.
+ * The calls that may stop this node. Anyone can make an unverified one, so those do not stop an established cluster. They do stop a
+ * new node, because its former peers may have no certificates yet while a running cluster is being secured.
  */
 function callsThatStop(facts: IdentityFacts): readonly Call[] {
   return isEstablished(facts) ? verifiedCalls(facts) : facts.calls;
@@ -211,7 +211,9 @@ function decideStored(facts: IdentityFacts, log: StoredLog): IdentityDecision {
   return { kind: 'resume', ahead: aheadOf(log, latestOf(members), false) };
 }
 
-/** The only voter needs no vote. So an old copy of it would lead beside the voters that were added after the copy was made. */
+/**
+ * Decides for a node that is the only voter in its log. It needs no vote, so an old copy would lead beside voters that were added later.
+ */
 function decideSoleVoter(facts: IdentityFacts, log: StoredLog): IdentityDecision {
   const { node, probes, calls } = facts;
   const members = membersIn(facts).filter(({ clusterId }) => clusterId === node.clusterId);
@@ -288,7 +290,7 @@ function claimOn(facts: IdentityFacts, membership: Membership): Refusal | undefi
   return undefined;
 }
 
-/** The only voter was cut off at its start. Two leaders with the same term ignore each other's messages, so only a call shows the other. */
+/** Detects a sole voter that started while cut off from its cluster. Two leaders of one term ignore each other, so only a call shows it. */
 function forkOf(facts: IdentityFacts): Refusal | undefined {
   const { node, log } = facts;
   const isStillSole = log.kind === 'running' && isSoleVoter(log.status.membership, node);

@@ -74,7 +74,7 @@ export class IdentityLoop implements BootstrapGate {
   #beganAlone = false;
   #wasMember = false;
   #hasStarted = false;
-  #ahead: MemberAhead | undefined;
+  #memberAhead: MemberAhead | undefined;
   #removal: Removal | undefined;
   #waitingFor: string | undefined;
   #watcher: IdentityWatcher | undefined;
@@ -109,7 +109,7 @@ export class IdentityLoop implements BootstrapGate {
   /** Why the node does not campaign, as part of a sentence. */
   get abstainsBecause(): string | undefined {
     const { member, node } = this.#options;
-    return this.#ahead && member()?.status().abstains ? behind(node(), this.#ahead) : undefined;
+    return this.#memberAhead && member()?.status().abstains ? behind(node(), this.#memberAhead) : undefined;
   }
 
   /** A node outside this cluster that has this address in its membership, and keeps calling. */
@@ -128,7 +128,7 @@ export class IdentityLoop implements BootstrapGate {
   /** The node must neither campaign nor vote for a log without this entry. */
   get requiredEntry(): EntryId | undefined {
     const { joinedAt } = this.#options.node();
-    const committed = this.#ahead?.committed;
+    const committed = this.#memberAhead?.committed;
     return committed === undefined || (joinedAt !== undefined && raftRules.isUpToDate(joinedAt, committed))
       ? joinedAt
       : committed;
@@ -141,7 +141,7 @@ export class IdentityLoop implements BootstrapGate {
   get unaskedVoters(): readonly NodeId[] {
     const stored =
       this.#log.kind === 'stored' && this.#log.membership.voters.length === 1 ? this.#log.membership.voters : [];
-    const voters = this.#ahead?.isOlderCopy === false ? this.#ahead.member.voters : stored;
+    const voters = this.#memberAhead?.isOlderCopy === false ? this.#memberAhead.member.voters : stored;
     return voters.filter((id) => id !== this.#options.node().nodeId) as NodeId[];
   }
 
@@ -166,8 +166,9 @@ export class IdentityLoop implements BootstrapGate {
     const { membership } = entries.findLast((entry) => entry.kind === 'membership') ?? snapshot;
     this.#log = { kind: 'stored', membership, last: entries.at(-1) ?? snapshot, beganAlone: this.#beganAlone };
     const decision = await this.#untilDecided();
-    this.#ahead = decision.kind === 'resume' ? decision.ahead : undefined;
-    if (this.#ahead?.isOlderCopy) platform.logger.warn('metadata.older_copy', { reason: behind(node(), this.#ahead) });
+    this.#memberAhead = decision.kind === 'resume' ? decision.ahead : undefined;
+    if (this.#memberAhead?.isOlderCopy)
+      platform.logger.warn('metadata.older_copy', { reason: behind(node(), this.#memberAhead) });
   }
 
   watch(watcher: IdentityWatcher): void {
@@ -205,8 +206,8 @@ export class IdentityLoop implements BootstrapGate {
 
   /** The metadata differs from that of the leader. No majority can overrule an older copy, because it knows none of the other voters. */
   noteDispute(): void {
-    if (this.#ahead?.isOlderCopy && this.abstainsBecause)
-      this.#refuse(forked(this.#options.node(), this.#ahead.member));
+    if (this.#memberAhead?.isOlderCopy && this.abstainsBecause)
+      this.#refuse(forked(this.#options.node(), this.#memberAhead.member));
   }
 
   close(): void {
@@ -316,7 +317,7 @@ export class IdentityLoop implements BootstrapGate {
     if (before?.caller !== call.caller && !isRoutine) this.#wake.abort();
   }
 
-  /** A claim needs no probe, and each moment until the stop can cost acknowledged writes. */
+  /** Stops at once if another cluster counts this address as its member. That needs no probe, and a delay can cost acknowledged writes. */
   #refuseIfClaimed(): void {
     const decision = decideIdentity({ ...this.#facts(), probes: [] });
     if (decision.kind === 'refuse' && decision.code === 'claimed') this.#refuse(decision);

@@ -42,7 +42,7 @@ export class OwnAddress {
     this.#current = configured;
     if (candidates.size === 1 || membersOf(membership).length < 2) return;
     for (const address of candidates) {
-      if (!(await this.#leadsHere(address))) continue;
+      if (!(await this.#reachesThisProcess(address))) continue;
       this.#current = address;
       return;
     }
@@ -56,7 +56,7 @@ export class OwnAddress {
     const label = membership.labels.get(id);
     if (label === undefined || label === this.#current || membersOf(membership).length < 2) return;
     if (this.#retry === undefined) await this.choose(membership);
-    if (!membership.voters.includes(id) || (await this.#leadsHere(label))) return;
+    if (!membership.voters.includes(id) || (await this.#reachesThisProcess(label))) return;
     // Behind some routers, a node cannot reach its own public address.
     if (await this.#isReachedByVoters(membership, label)) {
       if (label === configured) this.#current = label;
@@ -78,7 +78,7 @@ export class OwnAddress {
     this.#retry?.cancel();
   }
 
-  async #leadsHere(address: string): Promise<boolean> {
+  async #reachesThisProcess(address: string): Promise<boolean> {
     const { platform, node } = this.#options;
     const { found } = await probe(platform.rpc, node(), address, { deadlineMs: voterResponseMsMax });
     return found?.processId === node().processId;

@@ -11,7 +11,7 @@ interface PeerFault extends Probe {
   readonly fault: string;
 }
 
-/** Returns the result of the calls, or their fault. */
+/** Makes calls to a peer on a new connection. Returns their result, or a description of their failure. */
 export async function callPeer<Result extends object>(
   rpc: RpcNetwork,
   address: string,

@@ -51,7 +51,7 @@ const stepsAfterFault: Readonly<Record<NonNullable<Probe['faultReason']>, string
   tlsFailed: checkSecurity,
 };
 
-/** Undefined if the text of `faultOf` has its own advice. */
+/** What the operator should do about a failed probe. Undefined if the text of `faultOf` has its own advice. */
 function nextStepOf({ found, faultReason }: Probe, own: ClusterIds | undefined): string | undefined {
   if (found === undefined) return faultReason && stepsAfterFault[faultReason];
   if ((own !== undefined && !isSameCluster(found, own)) || found.standing === PeerStanding.alone) return undefined;
@@ -59,7 +59,7 @@ function nextStepOf({ found, faultReason }: Probe, own: ClusterIds | undefined):
   return found.leaderId < 0 ? 'start the other voters of its cluster' : undefined;
 }
 
-/** Why none of the nodes in `join` admits a new one. A step that helps with several of them stands once. */
+/** Why none of the nodes in `join` admits a new one. Advice that applies to several of them is given once. */
 export function withNextStep(probes: readonly Probe[], own?: ClusterIds): string {
   const steps = new Set(probes.flatMap((probe) => nextStepOf(probe, own) ?? []));
   return [...probes.map((probe) => faultOf(probe, own)), ...steps].join('; ');
@@ -198,7 +198,7 @@ function otherDirectoryText({ nodeId }: NodeFacts, evidence: string): string {
   ].join(' ');
 }
 
-/** An unverified caller must not choose the address that the operator joins, or any part of a stored reason. */
+/** Describes a caller for a message. An unverified one gets placeholders, so that it cannot choose the address that an operator joins. */
 function shown({ from, address, clusterId, to, isUnverified }: Call): {
   text: string;
   address: string;

@@ -89,9 +89,9 @@ export class QuorumLog implements ReplicatedLog {
   #leadership: Leadership = { kind: 'follower', term: 0 as Term, leader: undefined };
   #appliedTerm: Term = 0 as Term;
   /** The last accepted proposal. It settles after all earlier ones. */
-  #last: Promise<unknown> = Promise.resolve();
+  #lastProposal: Promise<unknown> = Promise.resolve();
   /** A refusal whose promise has not settled yet. */
-  #refusing: Promise<ProposalResult> | undefined;
+  #pendingRefusal: Promise<ProposalResult> | undefined;
   #isStopped = false;
   #whenLeading: { readonly done: () => void; readonly failed: (error: Error) => void } | undefined;
 
@@ -135,12 +135,12 @@ export class QuorumLog implements ReplicatedLog {
   }
 
   propose(bytes: Uint8Array): Promise<ProposalResult> {
-    if (this.#refusing !== undefined) return this.#trackRefusal(this.#refusing.then(refusalBehind));
+    if (this.#pendingRefusal !== undefined) return this.#trackRefusal(this.#pendingRefusal.then(refusalBehind));
     if (this.#leadership.kind !== 'leader') return this.#refuse('notLeader');
     const begun = this.node.tryPropose(bytes);
     if (begun.kind === 'refused') return this.#refuse(reasonOf(begun.reason));
     const result = begun.outcome.then(resultOf);
-    this.#last = result;
+    this.#lastProposal = result;
     return result;
   }
 
@@ -233,14 +233,14 @@ export class QuorumLog implements ReplicatedLog {
 
   /** Refuses a proposal after all accepted ones have settled. Until then, further proposals are refused too. */
   #refuse(reason: Extract<ProposalResult, { kind: 'refused' }>['reason']): Promise<ProposalResult> {
-    return this.#trackRefusal(this.#last.then((): ProposalResult => ({ kind: 'refused', reason })));
+    return this.#trackRefusal(this.#lastProposal.then((): ProposalResult => ({ kind: 'refused', reason })));
   }
 
   /** Stores the refusal until it has settled. Its caller gets the result in the same turn in which proposals are accepted again. */
   #trackRefusal(refusal: Promise<ProposalResult>): Promise<ProposalResult> {
-    this.#refusing = refusal;
+    this.#pendingRefusal = refusal;
     void refusal.then(() => {
-      if (this.#refusing === refusal) this.#refusing = undefined;
+      if (this.#pendingRefusal === refusal) this.#pendingRefusal = undefined;
     });
     return refusal;
   }

@@ -61,7 +61,7 @@ class ForwardStream implements RpcStreamHandler<ForwardRequest> {
   readonly #stream: RpcStream<ForwardResponse>;
   #from = -1;
   #phase: 'new' | 'taking' | 'ending' | 'over' = 'new';
-  #open = 0;
+  #requestsInFlight = 0;
   #isPaused = false;
   #isFull = false;
   #isScheduled = false;
@@ -151,17 +151,17 @@ class ForwardStream implements RpcStreamHandler<ForwardRequest> {
       this.#onResult(correlationId, { kind: 'refused', outcome: notLeading });
       return;
     }
-    this.#open += 1;
+    this.#requestsInFlight += 1;
     void this.#options.runAsLeader(command, requestId === '' ? undefined : requestId).then((result) => {
-      this.#open -= 1;
+      this.#requestsInFlight -= 1;
       this.#onResult(correlationId, result);
     });
   }
 
   #onKeepAlives({ correlationId, sessionIds }: ForwardedSigns): void {
-    this.#open += 1;
+    this.#requestsInFlight += 1;
     void this.#options.keepAliveAll(sessionIds as readonly SessionId[]).then((signs) => {
-      this.#open -= 1;
+      this.#requestsInFlight -= 1;
       if (this.#phase === 'over') return;
       const gone = sessionIds.filter((_, at) => signs?.[at] === 'gone');
       this.#keepAliveResults.push({ correlationId, notLeader: signs === undefined, gone });
@@ -214,7 +214,7 @@ class ForwardStream implements RpcStreamHandler<ForwardRequest> {
   /** Pauses reading while the send buffer is full or too many requests of this stream are in flight. */
   #pauseOrResume(): void {
     if (this.#phase === 'over') return;
-    const hold = this.#isFull || this.#open >= forwardsPerStreamMax;
+    const hold = this.#isFull || this.#requestsInFlight >= forwardsPerStreamMax;
     if (hold === this.#isPaused) return;
     this.#isPaused = hold;
     if (hold) this.#stream.pause();
@@ -222,7 +222,7 @@ class ForwardStream implements RpcStreamHandler<ForwardRequest> {
   }
 
   #endWhenIdle(): void {
-    if (this.#phase !== 'ending' || this.#open > 0 || this.#hasOutput) return;
+    if (this.#phase !== 'ending' || this.#requestsInFlight > 0 || this.#hasOutput) return;
     this.#phase = 'over';
     this.#stream.end();
   }

@@ -81,12 +81,12 @@ export class Forwarder {
   #link: LeaderLink | undefined;
   /** Links to former leaders with requests in flight. */
   readonly #retired = new Set<LeaderLink>();
-  #pause: Timer | undefined;
+  #reconnectTimer: Timer | undefined;
   #linkFailures = 0;
   #ticker: Timer | undefined;
   #retries = 0;
-  #next = 0;
-  #open = 0;
+  #nextRequestNumber = 0;
+  #openRequests = 0;
   #openBytes = 0;
   #isStopped = false;
 
@@ -99,7 +99,15 @@ export class Forwarder {
   run(command: LeaderCommand, requestId: string | undefined): Promise<Result> {
     return new Promise((settle) => {
       const untilMs = this.#nowMs() + leaderWaitMsMax;
-      const request = { command, requestId, number: this.#next++, untilMs, wire: undefined, bytes: 0, settle };
+      const request = {
+        command,
+        requestId,
+        number: this.#nextRequestNumber++,
+        untilMs,
+        wire: undefined,
+        bytes: 0,
+        settle,
+      };
       if (this.#isStopped) settle(noLeaderResult(stoppedText));
       else if (this.#waiting.length > 0) this.#wait(request);
       else this.#attempt(request);
@@ -120,8 +128,8 @@ export class Forwarder {
     const leader = leadership.kind === 'follower' ? leadership.leader : undefined;
     if (leadership.kind === 'leader') this.#leaderReached(this.#options.nodeId);
     if (this.#link !== undefined && this.#link.to !== leader) this.#retire(this.#link);
-    this.#pause?.cancel();
-    this.#pause = undefined;
+    this.#reconnectTimer?.cancel();
+    this.#reconnectTimer = undefined;
     this.#linkFailures = 0;
     this.#ticker?.cancel();
     this.#ticker = undefined;
@@ -140,7 +148,7 @@ export class Forwarder {
     if (this.#isStopped) return;
     this.#isStopped = true;
     this.#ticker?.cancel();
-    this.#pause?.cancel();
+    this.#reconnectTimer?.cancel();
     const links = [...this.#retired, ...(this.#link === undefined ? [] : [this.#link])];
     for (const link of links) for (const request of link.close()) this.#waiting.push(request);
     for (const request of this.#waiting) this.#settle(request, noLeaderResult(stoppedText));
@@ -158,16 +166,16 @@ export class Forwarder {
     }
     const removal = this.#options.removal();
     if (removal !== undefined) {
-      this.#settle(request, noLeaderResult(`${this.#leftText(removal)} Nothing was changed.`));
+      this.#settle(request, noLeaderResult(`${this.#removedText(removal)} Nothing was changed.`));
       return;
     }
     const link = this.#linkTo(leadership.leader);
     if (link?.isOpen !== true) this.#wait(request);
-    else if (this.#count(request)) link.send(request);
+    else if (this.#reserveRoom(request)) link.send(request);
   }
 
   /** Reserves room for a request. Returns false if there is none, and the request is refused. */
-  #count(request: LeaderRequest): boolean {
+  #reserveRoom(request: LeaderRequest): boolean {
     if (request.bytes > 0) return true;
     request.wire ??= encodeLeaderCommand(request.command);
     const bytes = sizeOfWire(request.wire);
@@ -179,7 +187,10 @@ export class Forwarder {
       );
       return false;
     }
-    if (this.#open >= forwardsOpenMax || (this.#open > 0 && this.#openBytes + bytes > forwardBytesOpenMax)) {
+    if (
+      this.#openRequests >= forwardsOpenMax ||
+      (this.#openRequests > 0 && this.#openBytes + bytes > forwardBytesOpenMax)
+    ) {
       this.#refuse(
         request,
         ErrorCode.THROTTLING_QUOTA_EXCEEDED,
@@ -187,7 +198,7 @@ export class Forwarder {
       );
       return false;
     }
-    this.#open += 1;
+    this.#openRequests += 1;
     this.#openBytes += bytes;
     request.bytes = bytes;
     return true;
@@ -199,7 +210,7 @@ export class Forwarder {
 
   /** Adds a request to the waiting ones, in the order of arrival. */
   #wait(request: LeaderRequest): void {
-    if (!this.#count(request)) return;
+    if (!this.#reserveRoom(request)) return;
     let at = this.#waiting.length;
     while (at > 0 && (this.#waiting[at - 1]?.number ?? 0) > request.number) at -= 1;
     this.#waiting.splice(at, 0, request);
@@ -223,7 +234,7 @@ export class Forwarder {
 
   #settle(request: LeaderRequest, result: Result): void {
     if (request.bytes > 0) {
-      this.#open -= 1;
+      this.#openRequests -= 1;
       this.#openBytes -= request.bytes;
       request.bytes = 0;
     }
@@ -262,11 +273,11 @@ export class Forwarder {
     const over =
       removal === undefined
         ? this.#readBack.expired(nowMs)
-        : this.#readBack.expired(Number.POSITIVE_INFINITY, this.#leftText(removal));
+        : this.#readBack.expired(Number.POSITIVE_INFINITY, this.#removedText(removal));
     for (const { request, result } of over) this.#settle(request, result);
   }
 
-  #leftText({ members }: Removal): string {
+  #removedText({ members }: Removal): string {
     const { nodeId, clusterId } = this.#options;
     const others = members.filter((id) => id !== nodeId);
     const whom = others.length === 0 ? 'another node' : `node ${others.join(', ').replace(/, (\d+)$/, ' or $1')}`;
@@ -286,7 +297,7 @@ export class Forwarder {
   #linkTo(leader: number | undefined): LeaderLink | undefined {
     if (leader === undefined || leader === this.#options.nodeId || this.#isStopped) return undefined;
     if (this.#link !== undefined && this.#link.to !== leader) this.#retire(this.#link);
-    if (this.#link === undefined && this.#pause === undefined) this.#link = this.#connect(leader);
+    if (this.#link === undefined && this.#reconnectTimer === undefined) this.#link = this.#connect(leader);
     return this.#link;
   }
 
@@ -317,15 +328,15 @@ export class Forwarder {
     this.#link = undefined;
     const fields = { leader: link.to, code: error.code, error: error.message };
     this.#log.warn(leaderConnection, 'metadata.leader_lost', fields, inOrder ? retryGraceMs : 0);
-    assert(this.#pause === undefined, 'while a link exists, no reconnect is scheduled');
+    assert(this.#reconnectTimer === undefined, 'while a link exists, no reconnect is scheduled');
     this.#linkFailures += 1;
     const pauseMs = backoffMs(
       { firstMs: linkPauseMsMin, maxMs: linkPauseMsMax },
       this.#linkFailures,
       chanceOf(this.#options.platform.randomness),
     );
-    this.#pause = this.#options.platform.timers.after(pauseMs, () => {
-      this.#pause = undefined;
+    this.#reconnectTimer = this.#options.platform.timers.after(pauseMs, () => {
+      this.#reconnectTimer = undefined;
       this.#retry();
     });
   }

@@ -234,9 +234,9 @@ export class LeaderLink {
   /** The stream has ended. `inOrder`: the leader ended it normally, after it had responded to all commands that it had begun. */
   #onStreamEnd(error: RpcError, inOrder: boolean): void {
     if (this.#phase === 'closed') return;
-    const missedPings = inOrder ? [...this.#inFlight.values()].map(({ request }) => request) : [];
+    const notStarted = inOrder ? [...this.#inFlight.values()].map(({ request }) => request) : [];
     if (inOrder) this.#inFlight.clear();
-    const untouched = [...missedPings, ...this.#takeOutbox()];
+    const untouched = [...notStarted, ...this.#takeOutbox()];
     this.#release(error);
     this.#options.closed(error, untouched, inOrder);
   }

@@ -1,5 +1,5 @@
 /**
- * Checks the peer ports, each time with a new connection: a firewall or an expired certificate spares the open ones. `probeAll` is for
+ * Checks the peer ports, each time with a new connection: a firewall or an expired certificate does not affect open ones. `probeAll` is for
  * `ottla doctor`. For its readiness, a node asks the others to connect to it, because its own connections, and so its session, work
  * also if nobody reaches it.
  *
@@ -54,16 +54,16 @@ export class PeerChecks {
   /** The service for the peer port. */
   readonly registration: RpcRegistration;
   readonly #options: PeerChecksOptions;
-  /** Those with a call in flight. */
+  /** The channels with a call in flight. */
   readonly #channels = new Set<RpcChannel>();
   /** Callers at the same time share their connections. */
   #probing: Promise<readonly PeerProbe[]> | undefined;
   #ownPortChecks: Repeater | undefined;
   #isStopped = false;
   #checks = 0;
-  /** In a row. */
+  /** Consecutive checks in which another node has reached this one. */
   #successes = 0;
-  /** In a row. `#unreachableBecause` is set if and only if there are at least `peerCheckFailuresMax`. */
+  /** Consecutive failed checks. `#unreachableBecause` is set if and only if there are at least `peerCheckFailuresMax`. */
   #failures = 0;
   #unreachableBecause: string | undefined;
 
@@ -114,7 +114,7 @@ export class PeerChecks {
     for (const channel of this.#channels) channel.close();
   }
 
-  /** One success is enough, so the nodes of a healthy cluster ask one other each, in turns. */
+  /** Asks other nodes to connect to this one. One success is enough, so a healthy node asks only one, a different one each time. */
   async #askOthers(): Promise<readonly PeerProbe[]> {
     const { image, nodeId } = this.#options;
     if (!hasCapability(image(), 'peerChecks')) return [];

@@ -64,6 +64,7 @@ export class ForwardedQuorum implements QuorumAccess {
 export async function runQuorumCommand(own: OwnQuorum, command: QuorumCommand): Promise<Result> {
   const reply = await resultOf(own, command);
   if ('code' in reply && reply.code === ErrorCode.NOT_CONTROLLER) return { kind: 'refused', outcome: reply };
+  // Position -1: the caller need not wait until its image has reached an entry.
   return { kind: 'committed', reply: reply as never, position: -1 as never };
 }
 

@@ -46,7 +46,7 @@ function refusalOf({ id, isNew }: JoiningNode, member: LogMember): ProtocolOutco
   return outcome(ErrorCode.VOTER_NOT_FOUND, `Node ${id} was removed from this cluster.`);
 }
 
-/** Two addresses can name one process, such as `localhost` and `127.0.0.1`. */
+/** Refuses the node if its id runs at the known address. It compares process ids, because two addresses can lead to one process. */
 async function withoutDuplicate(
   { id, address, isNew }: JoiningNode,
   member: LogMember,

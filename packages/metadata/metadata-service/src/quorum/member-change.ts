@@ -33,7 +33,9 @@ export function planMembers(
   const voters = votersAfter(change, membership, [status.id, own]);
   const leaving = change.remove as readonly NodeId[];
   const refusal =
-    unvotable(voters, membership, change, membersMax) ?? nowhere(voters) ?? silent(voters, status, tickMs);
+    memberCountProblem(voters, membership, change, membersMax) ??
+    missingAddressProblem(voters) ??
+    silentMajorityProblem(voters, status, tickMs);
   return refusal ?? { voters, leaving, learners: new Map() };
 }
 
@@ -50,8 +52,8 @@ export function planLearner(
   const refusal =
     mistakeOf(change) ??
     addressTaken(change, membership) ??
-    unvotable(voters, membership, change, membersMax) ??
-    silent(voters, status, tickMs);
+    memberCountProblem(voters, membership, change, membersMax) ??
+    silentMajorityProblem(voters, status, tickMs);
   return refusal ?? { voters, leaving: [], learners: new Map([[id, learner.address]]) };
 }
 
@@ -122,7 +124,7 @@ function votersAfter(
   return after;
 }
 
-function unvotable(
+function memberCountProblem(
   voters: ReadonlyMap<NodeId, string>,
   membership: Membership,
   { add }: MemberChange,
@@ -139,7 +141,7 @@ function unvotable(
 }
 
 /** With other members, the leader needs an address. */
-function nowhere(voters: ReadonlyMap<NodeId, string>): ProtocolOutcome | undefined {
+function missingAddressProblem(voters: ReadonlyMap<NodeId, string>): ProtocolOutcome | undefined {
   const [id] = [...voters].find(([, address]) => address === '') ?? [];
   if (id === undefined || voters.size === 1) return undefined;
   return invalid(
@@ -148,7 +150,7 @@ function nowhere(voters: ReadonlyMap<NodeId, string>): ProtocolOutcome | undefin
 }
 
 /** Enough of the remaining voters must be running, or the change could never be committed. */
-function silent(
+function silentMajorityProblem(
   voters: ReadonlyMap<NodeId, string>,
   { id: self, followers, membership }: RaftStatus,
   tickMs: number,

@@ -97,7 +97,9 @@ export class MemberChanges {
     });
   }
 
-  /** FAULT-906: a standby's request to join can wait on a node that is cut off, until the standby has replaced a lost voter. */
+  /**
+   * Whether a voter stays one although it asked to be a learner. A standby's request may arrive after it has replaced a voter (FAULT-906).
+   */
   async #keepsVote({ id, address }: MemberChange['add'][number]): Promise<boolean> {
     const { peers, leading } = this.#options;
     if (peers === undefined || !isVoter(leading()?.status().membership ?? emptyMembership, id as NodeId)) return false;
@@ -132,7 +134,7 @@ export class MemberChanges {
     const problem = await this.#probe(own);
     if (own.isCancelled) return takenOver;
     if (problem !== undefined) return problem;
-    // Time has passed.
+    // Plan again, because the members or the leader may have changed during the probe.
     const planned = this.#plan(own.change);
     const member = this.#options.leading();
     if (member === undefined) return notLeading;
@@ -167,7 +169,7 @@ export class MemberChanges {
     const problems = await probeNewMembers(newMembers, {
       rpc: peers.rpc,
       ...platform,
-      quorum: () => this.#taking(peers),
+      quorum: () => this.#probingQuorum(peers),
       isCancelled: () => own.isCancelled,
     });
     if (problems.length === 0) return undefined;
@@ -177,7 +179,7 @@ export class MemberChanges {
     );
   }
 
-  #taking({ clusterId, address }: NonNullable<MemberChangesOptions['peers']>) {
+  #probingQuorum({ clusterId, address }: NonNullable<MemberChangesOptions['peers']>) {
     const status = this.#options.leading()?.status();
     const own = { clusterId, bootstrapId: this.#options.image().cluster.bootstrapId, leaderAddress: address };
     if (status === undefined) return { ...own, members: '', commit: 0, leaderId: -1 };

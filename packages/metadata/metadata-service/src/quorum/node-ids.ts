@@ -55,7 +55,7 @@ function replicaIdsIn({ topics }: MetadataImage): { holding: ReadonlySet<number>
   return { holding, awaited: awaited.sort((one, other) => one - other) };
 }
 
-/** Gaps stay, because a removed node may still have its directory. */
+/** The id after the highest one in use. Gaps are not filled, because a removed node may still have its directory. */
 function nextId(used: ReadonlySet<number>): number {
   let id = Math.max(0, ...[...used].filter((one) => one < assignedIdEnd)) + 1;
   while (used.has(id)) id += 1;

@@ -45,7 +45,7 @@ export function nextStalls(before: Stalls, { followers, commit }: RaftStatus, el
   );
 }
 
-/** Undefined if none is lost, or if the members must not change now. */
+/** A voter that has been silent or stalled for `awayMs`. Undefined if there is none, or if the members must not change now. */
 export function lostVoter(input: ReplacementInput): NodeId | undefined {
   const { status, tickMs, awayMs, stalls } = input;
   const { membership, followers } = status;

@@ -70,7 +70,7 @@ export class CommandGate {
   #chain = 0;
   #commandsInFlight = 0;
   #bytesInFlight = 0;
-  #last: Promise<Result> | undefined;
+  #lastResult: Promise<Result> | undefined;
 
   constructor(options: CommandGateOptions) {
     this.#options = options;
@@ -82,7 +82,7 @@ export class CommandGate {
   /** Resolves when all accepted commands have their results. */
   async finish(): Promise<void> {
     this.#batcher.flush();
-    await this.#last;
+    await this.#lastResult;
   }
 
   /** The result of an earlier request with this id: from the memory of this node, or from the committed metadata. */
@@ -172,7 +172,7 @@ export class CommandGate {
     if (planned.records.length === 0) return this.#replyWithoutRecords(planned.reply);
     this.#speculative = step.after;
     const result = this.#propose(bytes, step, planned.reply);
-    this.#last = result;
+    this.#lastResult = result;
     return result;
   }
 
@@ -196,9 +196,9 @@ export class CommandGate {
   async #replyWithoutRecords(reply: MetadataReply): Promise<Result> {
     const { term } = this.#options.log.leadership();
     const holds =
-      this.#commandsInFlight === 0 || this.#last === undefined
+      this.#commandsInFlight === 0 || this.#lastResult === undefined
         ? (await this.#options.log.caughtUp()) && this.#leadsIn(term)
-        : (await this.#last).kind === 'committed';
+        : (await this.#lastResult).kind === 'committed';
     if (holds) return { kind: 'committed', reply, position: (this.#committed.position - 1) as MetadataOffset };
     return refused(
       ErrorCode.NOT_CONTROLLER,

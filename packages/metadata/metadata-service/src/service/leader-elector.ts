@@ -101,7 +101,7 @@ export class LeaderElector {
     });
   }
 
-  /** In Kafka, a controller's own `unclean.leader.election.enable` decides, so operators may set it only there. */
+  /** Warns if only this non-broker node has election settings, which have no effect. In Kafka they would, so operators may expect that. */
   #warnOfOwnSettings(): void {
     const { image, node, platform } = this.#options;
     const { brokers } = image();
@@ -131,7 +131,7 @@ export class LeaderElector {
     });
   }
 
-  /** A broker that restarts within the delay causes no balance. */
+  /** Balances the leaders after a delay if a broker is down or silent, unless it has returned by then. */
   #balanceAfterOutage(): void {
     const hasOutage = (): boolean =>
       [...this.#options.image().brokers.values()].some((broker) => !isActive(broker) || this.isSilent(broker.id));

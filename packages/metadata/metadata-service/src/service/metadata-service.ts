@@ -92,7 +92,7 @@ export class MetadataService implements MetadataAccess {
       committed,
       logger: this.#logger,
       clock: platform.clock,
-      closed: () => this.#closed(),
+      closed: () => this.#refusalUnlessRunning(),
       entryBytesWanted: options.entryBytesWanted ?? entryBytesWanted,
       planner: options.metadataPlanner,
       context: {
@@ -256,13 +256,13 @@ export class MetadataService implements MetadataAccess {
     if (this.#forwarder === undefined) return this.#gate.submit(command, requestId);
     const known = this.#gate.earlierResult(requestId);
     if (known !== undefined) return known;
-    const closed = this.#closed();
+    const closed = this.#refusalUnlessRunning();
     return closed === undefined
       ? this.#forwarder.run(command, requestId)
       : Promise.resolve({ kind: 'refused', outcome: closed });
   }
 
-  #closed(): ProtocolOutcome | undefined {
+  #refusalUnlessRunning(): ProtocolOutcome | undefined {
     if (this.#phase === 'running') return undefined;
     return this.#phase === 'failed'
       ? outcome(ErrorCode.KAFKA_STORAGE_ERROR, 'The metadata log of this node has failed and the node is stopping.')
@@ -314,7 +314,7 @@ export class MetadataService implements MetadataAccess {
 
   #watchLeaderContact(hub: WatchHub): LeaderContact {
     const { log, platform } = this.#options;
-    return new LeaderContact({ log, ...platform, inTouch: (isIt) => hub.inTouch(isIt) });
+    return new LeaderContact({ log, ...platform, inTouch: (hasContact) => hub.inTouch(hasContact) });
   }
 
   #follower(): LogFollower {

@@ -25,7 +25,7 @@ export class SessionClock {
   /** Reported as expired, and not ended yet. */
   readonly #overdue = new Set<SessionId>();
   #checkedSlot = Number.NEGATIVE_INFINITY;
-  #leftInSlots = 0;
+  #endedInSlots = 0;
 
   get size(): number {
     return this.#watched.size + this.#overdue.size;
@@ -62,8 +62,8 @@ export class SessionClock {
    */
   ended(id: SessionId): void {
     this.#overdue.delete(id);
-    if (this.#watched.delete(id)) this.#leftInSlots += 1;
-    if (this.#leftInSlots > this.#watched.size + leftInSlotsMin) this.#tidy();
+    if (this.#watched.delete(id)) this.#endedInSlots += 1;
+    if (this.#endedInSlots > this.#watched.size + leftInSlotsMin) this.#rebuildSlots();
   }
 
   /** No keep-alive could be received for this number of milliseconds. */
@@ -99,7 +99,7 @@ export class SessionClock {
     return [...this.#overdue];
   }
 
-  /** After a long pause of the process, the sessions are checked directly if there are fewer of them than slots. */
+  /** After a long pause of the process, the check starts at the first occupied slot, instead of stepping through empty ones. */
   #firstSlot(nowSlot: number): number {
     if (nowSlot - this.#checkedSlot <= this.#slots.size) return this.#checkedSlot;
     return Math.min(...this.#slots.keys());
@@ -120,8 +120,8 @@ export class SessionClock {
     }
   }
 
-  #tidy(): void {
-    this.#leftInSlots = 0;
+  #rebuildSlots(): void {
+    this.#endedInSlots = 0;
     this.#slots.clear();
     for (const [id, { deadlineMs }] of this.#watched) this.#put(id, deadlineMs);
   }

@@ -68,7 +68,7 @@ export class SessionKeeper {
       if (after === undefined) this.#clock.ended(key);
       else this.#clock.opened(after, this.#nowMs());
     }
-    // A new session ends the long pause.
+    // Ticks are rare while only this broker has a session (see `#periodMs`), so a change of the sessions brings the next one forward.
     const soonMs = this.#nowMs() + sessionClockTickMs;
     if (coordination.sessions.length === 0 || this.#dueMs <= soonMs) return;
     this.#dueMs = soonMs;

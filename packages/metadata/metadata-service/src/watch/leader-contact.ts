@@ -11,7 +11,7 @@ export interface LeaderContactOptions {
   readonly timers: Timers;
   readonly clock: Clock;
   /** Called after each check. */
-  readonly inTouch: (isIt: boolean) => void;
+  readonly inTouch: (isInContact: boolean) => void;
 }
 
 export class LeaderContact {

@@ -55,10 +55,10 @@ export class WatchHub {
   }
 
   /** Without a leader, all watches end, so that their clients continue on another node. */
-  inTouch(isIt: boolean): void {
-    if (this.#hasLostLeader !== isIt) return;
-    this.#hasLostLeader = !isIt;
-    if (!isIt) for (const watch of this.#watches) watch.wake();
+  inTouch(hasContact: boolean): void {
+    if (this.#hasLostLeader !== hasContact) return;
+    this.#hasLostLeader = !hasContact;
+    if (!hasContact) for (const watch of this.#watches) watch.wake();
   }
 
   /** Opens a watch from a revision on; 0 starts with the complete state. Undefined if there are too many watches. */
@@ -87,8 +87,8 @@ class RevisionWatch implements Watch {
   readonly #filter: WatchFilter;
   readonly #ready: () => void;
   /** The last revision that was checked, and the last one that was sent. */
-  #checked: Revision;
-  #reported: Revision;
+  #checkedRevision: Revision;
+  #reportedRevision: Revision;
   #restart: Restart | undefined;
   #isAwake = true;
   /** Nothing was sent yet. A watch that resumes also gets its start revision immediately. */
@@ -98,8 +98,8 @@ class RevisionWatch implements Watch {
     this.#hub = hub;
     this.#filter = filter;
     this.#ready = ready;
-    this.#checked = after;
-    this.#reported = after;
+    this.#checkedRevision = after;
+    this.#reportedRevision = after;
     if (after === 0) this.#restart = restartOf(hub.image, filter);
   }
 
@@ -115,7 +115,7 @@ class RevisionWatch implements Watch {
 
   take(): WatchBatch | undefined {
     const { history, image } = this.#hub;
-    if (this.#restart === undefined && !history.knowsAfter(this.#checked))
+    if (this.#restart === undefined && !history.knowsAfter(this.#checkedRevision))
       this.#restart = restartOf(image, this.#filter);
     if (this.#restart !== undefined) return this.#takeRestart(this.#restart);
     const batch = this.#takeRevisions();
@@ -132,7 +132,7 @@ class RevisionWatch implements Watch {
     if (batch.more) return batch;
     this.#restart = undefined;
     this.#isNew = false;
-    this.#checked = this.#reported = batch.revision;
+    this.#checkedRevision = this.#reportedRevision = batch.revision;
     return batch;
   }
 
@@ -142,7 +142,7 @@ class RevisionWatch implements Watch {
     const leaders: WatchBatch['leaders'][number][] = [];
     let bytes = 0;
     for (;;) {
-      const changes = this.#hub.history.after(this.#checked);
+      const changes = this.#hub.history.after(this.#checkedRevision);
       if (changes === undefined) break;
       const watched = changes.keys.filter(({ path }) => isWatched(this.#filter.prefixes, path));
       const watchedBytes = watched.reduce((sum, event) => sum + bytesOfEvent(event), 0);
@@ -152,7 +152,7 @@ class RevisionWatch implements Watch {
         return this.#takeRestart(this.#restart);
       }
       bytes += watchedBytes;
-      this.#checked = changes.revision;
+      this.#checkedRevision = changes.revision;
       for (const event of watched) keys.push(event);
       leaders.push(...changes.leaders.filter((event) => isAbout(this.#filter.elections, event)));
       if (keys.length + leaders.length >= watchBatchEventsMax) break;
@@ -160,12 +160,12 @@ class RevisionWatch implements Watch {
     const isQuiet = keys.length + leaders.length === 0;
     // A watch that resumes from an old revision restarts, so a watch without events gets its progress from time to time.
     const isDue = this.#isNew
-      ? this.#checked <= this.#hub.image.coordination.revision
-      : this.#checked - this.#reported >= watchProgressRevisions;
+      ? this.#checkedRevision <= this.#hub.image.coordination.revision
+      : this.#checkedRevision - this.#reportedRevision >= watchProgressRevisions;
     if (isQuiet && !isDue) return undefined;
     this.#isNew = false;
-    this.#reported = this.#checked;
-    return { revision: this.#checked, restarted: false, more: false, keys, leaders };
+    this.#reportedRevision = this.#checkedRevision;
+    return { revision: this.#checkedRevision, restarted: false, more: false, keys, leaders };
   }
 }
 
