@@ -57,7 +57,7 @@ export async function requestRebuild(sink: string, topic: string, options: Rebui
   }
 }
 
-/** Also checks the name of the sink. Below feature level 11, the cluster knows no connector. */
+/** The source that writes the topic; null with `fromBeginning`. Also checks the sink's name. The lookup needs feature level 11. */
 async function sourceOf(
   runtime: Runtime,
   sink: string,
@@ -87,7 +87,7 @@ async function sourceOf(
   );
 }
 
-/** A failing task serves a request too, because the rebuild may be its remedy. If it is not, the table would stay empty. */
+/** Throws if the sink has a problem that a rebuild would not mend. A failing task still empties the table, which would stay empty. */
 async function refuseIfStuck(runtime: Runtime, sink: string, topic: string, { force }: RebuildOptions): Promise<void> {
   const problem = await problemOfSink(runtime, sink, topic);
   if (problem === undefined || problem.kind === 'topic' || (problem.kind === 'other' && force === true)) return;
@@ -97,7 +97,7 @@ async function refuseIfStuck(runtime: Runtime, sink: string, topic: string, { fo
   );
 }
 
-/** Undefined if the wait was ended. */
+/** Has the source copy the table, and returns where the copy starts in the topic. Undefined if the signal has ended the wait. */
 async function copyTable(
   runtime: Runtime,
   source: string,
@@ -139,7 +139,7 @@ async function askSink(
   return request;
 }
 
-/** The status may still show the failure that the rebuild has mended, so a problem counts only if it lasts. */
+/** Waits until the table is filled. A problem counts only if it lasts, because the status may still show the old failure. */
 async function awaitRefill(
   runtime: Runtime,
   sink: string,

@@ -63,7 +63,7 @@ export async function checkConnector(config: RawConfig, options: ConnectOptions)
   }
 }
 
-/** A wrong address or password of the first start is more likely a mistake than an outage, so it is not retried. */
+/** Checks each connector before the start. Nothing is retried, because a failure here is more likely a mistake than an outage. */
 async function prepare(runtime: Runtime, pipelines: readonly Pipeline[], options: RunOptions): Promise<void> {
   await runtime.admin.describeCluster();
   for (const pipeline of pipelines) {
@@ -79,7 +79,7 @@ async function prepare(runtime: Runtime, pipelines: readonly Pipeline[], options
   }
 }
 
-/** A fenced task would fence its successor if it started again. */
+/** Whether a failure ends the run. Fencing does, because a fenced task would fence its successor if it started again. */
 function isFatal(error: unknown): boolean {
   const isRefused = error instanceof OttlaClientError && /AUTH\w+_FAILED$|TOO_LARGE$/.test(error.kafkaError ?? '');
   return isRefused || ['CONNECT_CONFIG', 'CONNECT_DATA', 'producerFenced'].includes(codeOf(error));

@@ -20,13 +20,13 @@ export const tlsModes: Readonly<Record<string, Address['tls']>> = {
   verify_identity: 'verify-full',
 };
 
-/** They tune Java's drivers, and cannot change a result here. */
+/** URL parameters that are ignored. They tune Java's drivers, and cannot change a result here. */
 const ignoredParameters =
   `applicationname application_name rewritebatchedinserts rewritebatchedstatements stringtype connecttimeout
   connect_timeout sockettimeout logintimeout tcpkeepalive autoreconnect allowpublickeyretrieval useunicode characterencoding
   usecursorfetch defaultfetchsize defaultrowfetchsize preparethreshold useserverprepstmts cacheprepstmts prepstmtcachesize
   prepstmtcachesqllimit nullcatalogmeanscurrent uselegacydatetimecode permitmysqlscheme`.split(/\s+/);
-/** They are taken with the values that say how these connectors behave. */
+/** URL parameters that are accepted only with the value that matches the connectors' fixed behaviour. */
 const fixedParameters = new Map([
   ['servertimezone', /^(utc|gmt)$/i],
   ['connectiontimezone', /^(utc|gmt)$/i],
@@ -35,7 +35,7 @@ const fixedParameters = new Map([
 ]);
 const example = 'Write it like postgresql://HOST:5432/DATABASE or mysql://HOST:3306/DATABASE; jdbc: may precede it.';
 
-/** Errors never repeat the URL, because it may contain a password. */
+/** Parses `connection.url`. Errors never repeat the URL, because it may contain a password. */
 export function addressOfUrl(text: string): Address {
   const plain = text.trim().replace(/^jdbc:/i, '');
   const url = URL.canParse(plain) ? new URL(plain) : undefined;

@@ -14,7 +14,7 @@ export interface Address {
   readonly port: number;
   readonly user: string;
   readonly password: string;
-  /** May be empty. */
+  /** The name of the database. May be empty. */
   readonly database: string;
   readonly tls: 'disable' | 'prefer' | 'require' | 'verify-ca' | 'verify-full';
   /** PostgreSQL's `search_path`. */
@@ -40,7 +40,7 @@ export interface ColumnType {
   readonly schema: Schema;
   /** Throws if the schema cannot express the value. Null stands for MySQL's zero dates. */
   readonly decode: (raw: Exclude<Raw, null>) => unknown;
-  /** If `decode` changes this value: the end of a sentence that begins with the column. */
+  /** Describes what `decode` loses of this value, if anything. The text follows the column's name in a warning. */
   readonly lossOf?: (raw: Exclude<Raw, null>) => string | undefined;
 }
 
@@ -90,7 +90,7 @@ export interface Statement {
   readonly values: readonly Raw[];
 }
 
-/** By an id that a transaction keeps until it ends: its session, for a message. */
+/** Maps the id of each open transaction to a description of its session, for messages. */
 export type OpenTransactions = ReadonlyMap<string, string>;
 
 export const withoutWaitAdvice =
@@ -166,7 +166,7 @@ export function codeOf(error: unknown): string {
   return typeof error === 'object' && error !== null && 'code' in error ? String(error.code) : '';
 }
 
-/** `decimals` are those of the seconds. */
+/** The resolution of a date or timestamp column whose seconds have that many `decimals`. Empty for other types. */
 export function tickOf(sqlType: string, decimals: number): Pick<Column, 'tickMs'> {
   if (sqlType === 'date') return { tickMs: 86_400_000 };
   return /^(timestamp|datetime)/.test(sqlType) ? { tickMs: Math.ceil(1_000 / 10 ** decimals) } : {};

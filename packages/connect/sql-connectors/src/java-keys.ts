@@ -1,4 +1,4 @@
-/** The keys of Debezium and of Confluent's JDBC connectors that these connectors lack. They are no misspellings of others. */
+/** Settings of Debezium and of Confluent's JDBC connectors that Ottla lacks. They are reported as unsupported, not as misspelled. */
 
 const lacking = (owner: string, keys: string): Record<string, string> =>
   Object.fromEntries(keys.split(/\s+/).map((key) => [key, `Ottla has no equivalent of this ${owner} setting.`]));

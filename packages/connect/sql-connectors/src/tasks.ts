@@ -1,4 +1,4 @@
-/** Joins each core with its database. The plug-ins load this file, and with it the drivers, on first use. */
+/** Creates the sources and sinks with their database connections. The plug-ins load this file, and with it the drivers, on first use. */
 
 import { murmur2 } from '@ottla/base';
 import {
@@ -56,7 +56,7 @@ interface PostgresConfig extends LogConfig {
 /** A sink reads values only to compare them, and an interval with months must not fail that. */
 const anyModes: TypeModes = { decimal: 'precise', time: 'adaptive', interval: 'numeric' };
 
-/** With `isScoped`, a mere snapshot has only the rows and columns of the publication. */
+/** With `isScoped`, a snapshot-only source also reads only the rows and columns of the publication. */
 export async function startPostgres(
   config: PostgresConfig,
   context: SourceContext,
@@ -77,7 +77,7 @@ export function slotOf(config: PostgresConfig, context: PluginContext): string |
   return config['snapshot.mode'] === 'initial_only' ? undefined : namesOf(config, context).slot;
 }
 
-/** A slot of that name in another database belongs to another reader. */
+/** Drops the connector's slot. A slot of that name in another database stays, because it belongs to another reader. */
 export async function dropSlot(config: PostgresConfig, context: PluginContext): Promise<void> {
   const name = slotOf(config, context);
   if (name === undefined) return;

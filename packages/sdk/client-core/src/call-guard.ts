@@ -43,7 +43,7 @@ export class CallGuard {
   readonly #platform: ClientPlatform;
   readonly #event: string;
   readonly #isClosed: (() => boolean) | undefined;
-  /** None of them rejects. */
+  /** One promise for each call in flight, which resolves when the call ends. None rejects. */
   readonly #inFlight = new Set<Promise<unknown>>();
 
   /** `event` is that of the warning about an unknown option. A client without `isClosed` sets the outcome of a `ClosedError` itself. */
@@ -90,7 +90,7 @@ export class CallGuard {
     return work(this.#copyOptions(call, options)).map((one) => {
       const result = (): Promise<Result> => abortable(signal, () => one);
       const tracked = kind === 'read' ? this.#withClientErrors(options, result) : this.track(options, result);
-      // A caller that awaits them one by one has no handler on the second when both fail.
+      // Avoid an unhandled rejection: a caller that awaits the promises in turn stops at the first failure.
       tracked.catch(() => undefined);
       return tracked;
     });
@@ -117,7 +117,7 @@ export class CallGuard {
     await within<unknown>(this.#platform.timers, timeoutMs, Promise.all(this.#inFlight), () => undefined);
   }
 
-  /** Returns the signal, unless the method reads it. */
+  /** Checks the options. Returns the signal for the guard to apply, unless the method handles it itself. */
   #check(call: string | CallRule, options: unknown, kind: 'read' | 'write'): AbortSignal | undefined {
     // The transactions of Knex and postgres.js are functions.
     if (!isOptions(options) && typeof options !== 'function') return undefined;

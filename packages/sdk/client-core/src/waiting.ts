@@ -45,7 +45,7 @@ export function within<Result>(
   });
 }
 
-/** For work that ends something, such as the release of a lock. It has begun even if the signal is aborted, which is often its cause. */
+/** Waits for a cleanup, such as the release of a lock, until the signal aborts. Unlike in `abortable`, the work has already begun. */
 export function awaitUnlessAborted(ending: Promise<void>, options: AbortOptions | undefined): Promise<void> {
   if (!options?.signal) return ending;
   // Nobody waits for it after the signal.

@@ -29,7 +29,7 @@ export class ChannelPool {
   channel(options: RpcChannelOptions): PartChannel {
     let sharedCalls = 0;
     let lastUsed: PooledConnection | undefined;
-    /** A burst of 5,000 calls waits here. On shared connections it would delay the other parts, or open 50 connections. */
+    /** The part's own connection for calls above its share. A burst of 5,000 would otherwise delay other parts, or open 50 connections. */
     let overflow: RpcChannel | undefined;
     const channel: PartChannel = {
       unary: (method, request, callOptions = {}) => unaryCall(channel, method, request, callOptions),
@@ -38,7 +38,7 @@ export class ChannelPool {
           overflow ??= this.#rpc.channel(options);
           return overflow.open(method, handler, callOptions);
         }
-        const connection = this.#withRoom(options);
+        const connection = this.#connectionWithRoom(options);
         const stream = openObserved(connection.channel, { method, handler, options: callOptions }, () => {
           sharedCalls -= 1;
           connection.openCalls -= 1;
@@ -70,8 +70,8 @@ export class ChannelPool {
     this.#connections.clear();
   }
 
-  /** Coordination drops a connection after a short silence. That must not fail the calls of producers, so it has other connections. */
-  #withRoom(wanted: RpcChannelOptions): PooledConnection {
+  /** Finds or opens a connection. `silenceMsMax` must match, or coordination's short timeout would fail the calls of producers. */
+  #connectionWithRoom(wanted: RpcChannelOptions): PooledConnection {
     for (const connection of this.#connections) {
       const { host, port, silenceMsMax } = connection.options;
       const isAlike = host === wanted.host && port === wanted.port && silenceMsMax === wanted.silenceMsMax;

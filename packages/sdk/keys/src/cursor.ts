@@ -21,7 +21,7 @@ export class Cursor {
   #offset: number | undefined;
   /** The highest position that the application has of the key. */
   #position: number | undefined;
-  /** The life of both. Undefined before the first page, unless the application has named it. */
+  /** The topic's incarnation (life) to which `#offset` and `#position` belong. Undefined before the first page, unless it was given. */
   #lifeId: string | undefined;
 
   /** `before` is the position from which a history is continued backwards. */
@@ -35,7 +35,7 @@ export class Cursor {
     this.#onDeleted = onDeleted;
     this.#offset = after === undefined || after === null ? undefined : integerArgument('after', after, 0) + 1;
     this.#lifeId = lifeId === undefined ? undefined : textArgument('lifeId', lifeId);
-    // Without a life, `before` may be any bound instead of a position.
+    // Without a `lifeId`, `before` may be an arbitrary bound, so it is not checked as the position of a record.
     this.#position = (lifeId === undefined ? undefined : before) ?? after ?? undefined;
   }
 
@@ -43,7 +43,7 @@ export class Cursor {
     return this.#position !== undefined;
   }
 
-  /** The key has appeared in another partition. */
+  /** Starts again from the beginning, because the key has appeared in another partition. */
   restart(): void {
     this.#offset = undefined;
   }
@@ -61,7 +61,7 @@ export class Cursor {
     return this.#offset ?? 0;
   }
 
-  /** If the partition begins above the cursor, a reader with an offset gets an error, and any other one is told. */
+  /** Checks whether retention has deleted records that the reader needs. Throws if it has an offset and does not skip them. */
   async ensureStored(partition: number, { logStartOffset }: ReadPage): Promise<void> {
     const offset = this.#offset;
     const topic = this.#reader.link.name;

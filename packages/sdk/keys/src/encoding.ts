@@ -23,7 +23,7 @@ import { textBlockBytes } from './limits.ts';
 import type { Key, KeyRecord, NewKeyRecord } from './types.ts';
 
 const encoder = new TextEncoder();
-/** Each part of it is written once. */
+/** The unused rest of a block that short texts share, to save allocations. Bytes that were handed out are never overwritten. */
 let freeBlock = new Uint8Array(0);
 
 export function bytesOfText(text: string): Uint8Array {
@@ -84,7 +84,7 @@ export function encodeRecord<Value>(serde: Serde<Value>, topic: string, record: 
   }
 }
 
-/** For `encodeRecord` after the serializer has loaded. The caller may change its objects meanwhile. */
+/** Takes a snapshot of a record for a later `encodeRecord`, because the caller may change its objects while the serializer loads. */
 export function keepRecord<Value>(
   serde: Serde<Value>,
   topic: string,

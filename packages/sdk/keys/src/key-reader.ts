@@ -22,7 +22,7 @@ export type PageRange = Partial<
 
 type ReadMode = Pick<ReadKeyRequest, 'readUncommitted' | 'confirmLeader'>;
 
-/** A response, and the life of its positions. */
+/** A response, and the topic's incarnation (life) to which its positions belong. */
 export interface ReadPage extends ReadKeyResponse {
   readonly life: TopicLife;
 }
@@ -62,7 +62,7 @@ export class KeyReader {
     this.#mode = mode;
   }
 
-  /** `rangeIn` is called for each attempt, because the topic may be replaced between two. */
+  /** Reads one page, with retries. `rangeIn` is called for each attempt, because the topic may be replaced between two. */
   page(key: Uint8Array, partition: number, rangeIn: (life: TopicLife) => PageRange): Promise<ReadPage> {
     return this.link.repeating(async () => {
       const { life } = this.link;
@@ -101,7 +101,7 @@ export class KeyReader {
     return Promise.all(Array.from({ length }, (_, partition) => this.page(key, partition, lastRecord)));
   }
 
-  /** A key without records belongs where Kafka's Java client would put it. Rejects with a `SplitKeyError`. */
+  /** Finds the key's partition; for a new key, the one that Kafka's Java client would choose. A `SplitKeyError` if it is in several. */
   async locate(key: Uint8Array, options: KeyOptions): Promise<Location> {
     const given = this.#given(key, options, await this.link.partitionCount());
     if (given !== undefined) return { partition: given };
@@ -135,7 +135,7 @@ export class KeyReader {
   }
 }
 
-/** For the result of `search`. A record of an open transaction counts. */
+/** The partitions in which `search` has found the key. A record of an open transaction counts. */
 export function partitionsWithKey(pages: readonly ReadKeyResponse[]): number[] {
   return pages.flatMap(({ records, blocked }, partition) => (records.length > 0 || blocked ? [partition] : []));
 }

@@ -60,7 +60,7 @@ export class KeyTurn {
     const nowMs = clock.monotonicMs();
     this.#refusedSinceMs = Math.min(this.#refusedSinceMs, nowMs);
     const hasTurn = this.#promoted.signal.aborted || this.#lines.get(this.#name)?.[0]?.writer === this.writer;
-    if (!hasTurn || !this.#isHighest || nowMs - this.#refusedSinceMs >= heldKeyWaitMsMax) return false;
+    if (!hasTurn || !this.#sortsAfterHeldKeys || nowMs - this.#refusedSinceMs >= heldKeyWaitMsMax) return false;
     this.#pauses += 1;
     await wait(timers, backoffMs(pauses, this.#pauses, chanceOf(randomness)));
     return true;
@@ -70,16 +70,16 @@ export class KeyTurn {
   acquired(): void {
     this.#holdsKey = true;
     this.#refusedSinceMs = Infinity;
-    if (this.#isHighest) highestKeys.set(this.writer, this.#name);
+    if (this.#sortsAfterHeldKeys) highestKeys.set(this.writer, this.#name);
   }
 
-  /** A call that returns without the turn gets one attempt. */
+  /** Waits for the turn. It may give up early; the call then gets one attempt, and fails if the key is still held. */
   async #waitIn(line: readonly KeyTurn[]): Promise<void> {
     const { clock, timers } = this.#platform;
     for (let first = line[0]; first !== undefined && first.writer !== this.writer; first = line[0]) {
       const nowMs = clock.monotonicMs();
       this.writer.ensureUsable();
-      if (!this.#isHighest || nowMs - first.#refusedSinceMs >= furtherWaitersMsMax) return;
+      if (!this.#sortsAfterHeldKeys || nowMs - first.#refusedSinceMs >= furtherWaitersMsMax) return;
       // The application may never end the first transaction.
       if (nowMs - first.#firstSinceMs >= heldKeyWaitMsMax) first.#leave();
       else await wait(timers, furtherWaitersMsMax / 3, this.#promoted.signal);
@@ -102,7 +102,7 @@ export class KeyTurn {
     else if (index === 0) next.#promote();
   }
 
-  get #isHighest(): boolean {
+  get #sortsAfterHeldKeys(): boolean {
     return this.#name > (highestKeys.get(this.writer) ?? '');
   }
 }

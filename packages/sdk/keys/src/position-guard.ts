@@ -1,6 +1,7 @@
 /**
- * Refuses positions that belong to another life of the topic. A position with its `lifeId` is decided exactly. One without is safe outside
- * the offsets that were used twice, and among them only if this client has returned it in the present life.
+ * Refuses positions from another life of the topic. A new life (incarnation) starts when a topic is restored or created again, and may
+ * reuse offsets. A position with its `lifeId` is checked exactly. One without is safe if its offset was never reused, or if this client
+ * has returned it in the present life.
  */
 
 import { isValidPosition, type Logger, sharedEndOffset, type TopicLife } from '@ottla/base';
@@ -41,7 +42,7 @@ export class PositionGuard {
     if (this.#confirmed.size > confirmedKeysMax) this.#confirmed.delete(this.#confirmed.keys().next().value as string);
   }
 
-  /** Throws a `StalePositionError`. */
+  /** Throws a `StalePositionError` if the position belongs, or may belong, to an earlier life. */
   check(life: TopicLife, given: KeyPosition): void {
     const { partition, position, lifeId } = given;
     if (lifeId !== undefined) {
@@ -52,7 +53,7 @@ export class PositionGuard {
     if (earlierUse === 'none' || position <= (this.#confirmed.get(nameOf(life, given)) ?? -1)) return;
     const reason =
       'may be stale: the topic was restored or created again, and uses positions a second time. Pass the lifeId that came with the position to have it checked';
-    // An unknown end is no reason to refuse: a program that hands bare positions from process to process would fail for good.
+    // By default, a merely possible reuse only warns. Otherwise a program that passes positions between processes would always fail.
     if (this.#onAmbiguous === undefined ? earlierUse === 'known' : this.#onAmbiguous === 'refuse')
       throw this.#refusal(given, reason);
     this.#logger.warn('keys.position.ambiguous', { reason: `a position in topic ${this.#topic} ${reason}` });

@@ -1,4 +1,4 @@
-/** The way to the leaders of one topic: its metadata, the streams, and the pauses between attempts. */
+/** Sends requests to the partition leaders of one topic. It keeps the metadata and the streams, and pauses between attempts. */
 import { ErrorCode, type RpcMethod, type TopicLife } from '@ottla/base';
 import {
   addressText,
@@ -53,7 +53,7 @@ export class TopicLink {
   /** Ends the pauses at the close. */
   readonly #closing = new AbortController();
   /** The topic at the first use. */
-  #first: TopicView | undefined;
+  #topicAtFirstUse: TopicView | undefined;
 
   constructor(name: string, connection: Connection, timeoutMs: number) {
     this.name = name;
@@ -75,14 +75,14 @@ export class TopicLink {
     });
   }
 
-  /** The life to which a `send` in the same turn goes. A leader refuses the request if that is outdated. Throws a client error. */
+  /** The topic's incarnation, which a `send` in the same turn states. A leader refuses an outdated one. Throws a client error. */
   get life(): TopicLife {
     return this.#topic().life;
   }
 
   /** Whether the name belongs to another topic than at the first use. Throws a client error. */
   get hasChangedTopic(): boolean {
-    return this.#topic().topicId !== this.#first?.topicId;
+    return this.#topic().topicId !== this.#topicAtFirstUse?.topicId;
   }
 
   newAttempts(): Attempts {
@@ -116,7 +116,7 @@ export class TopicLink {
       throw new TimedOutError(`no result within ${this.#timeoutMs} ms: ${message}`, { cause: error, kafkaError });
     await wait(platform.timers, pauseMs, this.#closing.signal);
     this.ensureOpen();
-    // The next attempt uses the old metadata then, and has its own error.
+    // If the refresh fails, the next attempt uses the old metadata, and reports its own error.
     await this.#metadata.refresh().catch(() => undefined);
   }
 
@@ -164,9 +164,12 @@ export class TopicLink {
   #topic(): TopicView {
     const topic = this.#metadata.topic(this.name);
     if (topic === undefined) throw leaderlessError(this.#metadata.view, this.name, 0);
-    this.#first ??= topic;
+    this.#topicAtFirstUse ??= topic;
     // A call in flight has chosen its partition by the old number, and would split its key.
-    if (topic.topicId === this.#first.topicId || topic.partitions.length === this.#first.partitions.length)
+    if (
+      topic.topicId === this.#topicAtFirstUse.topicId ||
+      topic.partitions.length === this.#topicAtFirstUse.partitions.length
+    )
       return topic;
     throw new RequestFailedError(
       `topic ${this.name} was deleted and created again with another number of partitions, so its old positions are invalid; use a new KeyedTopic`,

@@ -47,7 +47,7 @@ interface StoredRecord {
 
 /** Of the writers that have read the same position, one wins. The pauses spread the others. */
 const pauses = { firstMs: 2, maxMs: 250 };
-/** With these pauses, that is after one to two seconds. */
+/** The reads of a held key before a warning is logged. With these pauses, that takes one to two seconds. */
 const readsBeforeWarning = 15;
 
 export async function updateKey<Value>(
@@ -72,12 +72,12 @@ export async function updateKey<Value>(
       const before = history.filter(({ position }) => position <= earlier.position - count);
       const repeated = await decided(target, decide, before);
       if (repeated.length !== count) throw new IdReusedError(aboutKey(target.link.name, target.key), earlier.position);
-      return target.append(repeated, following(before, options));
+      return target.append(repeated, appendOptionsAfter(before, options));
     }
     const records = await decided(target, decide, history);
     if (records.length === 0) return undefined;
     try {
-      return await target.append(records, following(history, options));
+      return await target.append(records, appendOptionsAfter(history, options));
     } catch (error) {
       if (!(error instanceof ConflictError) || error instanceof KeyHeldError) throw error;
       if (error.outcome === 'unknown' || clock.monotonicMs() >= untilMs) throw error;
@@ -140,7 +140,7 @@ async function decided<Value>(
   );
 }
 
-/** Headers, and the values of a serde such as `serdes.bytes`, are the bytes themselves. */
+/** Copies the bytes, because `decide` may change headers, and the values of a serde such as `serdes.bytes`. */
 function copyOf({ position, timestampMs, value, headers }: KeyedRecord): KeyedRecord {
   // The method `slice` of a `Buffer` makes no copy.
   const copied = (bytes: Uint8Array | undefined): Uint8Array | undefined =>
@@ -153,7 +153,7 @@ function copyOf({ position, timestampMs, value, headers }: KeyedRecord): KeyedRe
   };
 }
 
-function following(
+function appendOptionsAfter(
   history: readonly StoredRecord[],
   { id, transaction, signal, partition }: UpdateOptions,
 ): AppendOptions {

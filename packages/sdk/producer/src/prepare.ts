@@ -34,9 +34,9 @@ export interface Preparing<Key, Value> {
 
 const encoder = new TextEncoder();
 const utf8BytesPerUnitMax = 3;
-/** For serializers that do not see them, so that their records cost no context. */
-const keyAlone: SerializerContext = { part: 'key', headers: [] };
-const valueAlone: SerializerContext = { part: 'value', headers: [] };
+/** Shared contexts for serializers that ignore headers, so that no context is allocated for each record. */
+const keyContextWithoutHeaders: SerializerContext = { part: 'key', headers: [] };
+const valueContextWithoutHeaders: SerializerContext = { part: 'value', headers: [] };
 
 /**
  * Serializes a record. Throws a `SerializationError`. Everything is checked here, so that the append to a batch cannot
@@ -71,15 +71,25 @@ export function prepare<Key, Value>(
   const given = headersOf(input.headers, topic);
   const usesHeaders = keySerializer.serializeWith !== undefined || valueSerializer.serializeWith !== undefined;
   const headers = usesHeaders ? [...given] : undefined;
-  const key = serialized(keySerializer, input.key ?? null, topic, headers ? { part: 'key', headers } : keyAlone);
-  const value = serialized(valueSerializer, input.value, topic, headers ? { part: 'value', headers } : valueAlone);
+  const key = serialized(
+    keySerializer,
+    input.key ?? null,
+    topic,
+    headers ? { part: 'key', headers } : keyContextWithoutHeaders,
+  );
+  const value = serialized(
+    valueSerializer,
+    input.value,
+    topic,
+    headers ? { part: 'value', headers } : valueContextWithoutHeaders,
+  );
   const checked = headers?.map((header) => headerOf([header.key, header.value], topic));
   const record: NewRecord = { key, value, timestampMs, headers: checked ?? given };
   checkSize(record, topic, how.recordBytesMax);
   return { topic, partition, record, receipt: input[receiptKey], signal };
 }
 
-/** All records are serialized before the first enters a batch, and a custom serializer may write each into the same buffer. */
+/** Serializes all records before the first enters a batch. Copies the output of a custom serializer, which may reuse its buffer. */
 export function prepareAll<Key, Value>(
   inputs: readonly ProducerRecord<Key, Value>[],
   nowMs: number,
@@ -97,21 +107,24 @@ export function isCustomSerializer(serializer: object | undefined): boolean {
   return serializer !== undefined && !Object.values<object>(serdes).includes(serializer);
 }
 
-/** The key is serialized first, and a custom serializer may write the value into the same buffer. */
+/** If both serializers are custom, makes the key's copy its output, because the value may be written into the same buffer next. */
 export function keySerializerBeside<Key>(
   keys: Serializer<Key> | undefined,
   values: object | undefined,
 ): Serializer<Key> | undefined {
   if (!keys || !isCustomSerializer(keys) || !isCustomSerializer(values)) return keys;
-  const serialize = (key: Key, topic: string, context: SerializerContext = keyAlone): Uint8Array | null =>
-    serializeAndCopy(keys, key, topic, context);
+  const serialize = (
+    key: Key,
+    topic: string,
+    context: SerializerContext = keyContextWithoutHeaders,
+  ): Uint8Array | null => serializeAndCopy(keys, key, topic, context);
   return {
     serialize,
     ...(keys.serializeWith !== undefined && { serializeWith: serialize }),
   };
 }
 
-/** For a record that has to wait. Its bytes may be those of the application, which can reuse them as soon as `send` returns. */
+/** Copies the bytes of a record that has to wait. The application may reuse its buffers as soon as `send` returns. */
 export function copyRecordBytes(prepared: PreparedRecord): void {
   const { key, value, timestampMs, headers = noHeaders } = prepared.record;
   const copied =
@@ -199,7 +212,7 @@ function headerOf(pair: unknown, topic: string): RecordHeader {
   );
 }
 
-/** An iterator is rejected, because a second record with the same headers would find it empty. */
+/** The headers as name-value pairs. An iterator is rejected, because a second record with the same headers would find it empty. */
 function pairsOf(input: unknown, topic: string): readonly unknown[] {
   if (typeof input === 'object' && input !== null && !(Symbol.iterator in input && 'next' in input))
     return headerPairs(input as AnyHeaders);

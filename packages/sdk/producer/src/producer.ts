@@ -74,9 +74,9 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
   readonly #loads: SerializerLoads | undefined;
   readonly #transactions: Transactions<Key, Value> | undefined;
   readonly #tracing: Tracing | undefined;
-  /** Records for a partition that was missing in this view of the cluster. */
-  readonly #misplaced = new WeakMap<PreparedRecord, MetadataView['view']>();
-  #settled: (() => void)[] = [];
+  /** For each record whose partition was missing: the view of the cluster that lacked it. */
+  readonly #viewWithoutPartition = new WeakMap<PreparedRecord, MetadataView['view']>();
+  #flushWaiters: (() => void)[] = [];
   #closing: Promise<void> | undefined;
 
   /** Throws an `InvalidOptionError` if an option is invalid. */
@@ -100,7 +100,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
       allowAutoCreate: settings.allowAutoTopicCreation,
       maxAgeMs: settings.metadataMaxAgeMs,
       inUse: () => [...this.#accumulator.topics(), ...this.#admission.topics()],
-      // Its name may be misspelled.
+      // Log an automatic creation, because the topic's name may be misspelled.
       created: (topic, partitions) => platform.logger.info('producer.topic.created', { topic, partitions }),
     });
     this.#accumulator = new Accumulator(settings, platform);
@@ -288,7 +288,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     try {
       await this.ready(options);
       while (!this.#accumulator.isEmpty || !this.#admission.isEmpty)
-        await abortable(options?.signal, () => new Promise<void>((resolve) => void this.#settled.push(resolve)));
+        await abortable(options?.signal, () => new Promise<void>((resolve) => void this.#flushWaiters.push(resolve)));
     } finally {
       this.#sender.flushing(-1);
     }
@@ -369,9 +369,9 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
   /** Partitions may have been added to the topic. So the metadata is requested once before a record for a missing one fails. */
   #mayBeNew(prepared: PreparedRecord): boolean {
     const { view } = this.#metadata;
-    const seen = this.#misplaced.get(prepared);
+    const seen = this.#viewWithoutPartition.get(prepared);
     if (seen !== undefined && seen !== view) return false;
-    this.#misplaced.set(prepared, view);
+    this.#viewWithoutPartition.set(prepared, view);
     this.#sender.refresh();
     return true;
   }
@@ -417,8 +417,8 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
 
   #progressed(): void {
     this.#admission.retry();
-    const settled = this.#settled;
-    this.#settled = [];
+    const settled = this.#flushWaiters;
+    this.#flushWaiters = [];
     for (const resolve of settled) resolve();
   }
 }

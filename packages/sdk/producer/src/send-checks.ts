@@ -37,7 +37,7 @@ export class SendChecks {
     this.#logger = logger;
   }
 
-  /** Throws an `InvalidOptionError` for an option that promises safety. */
+  /** Warns of unknown options. Throws an `InvalidOptionError` for one that is unsafe to ignore, such as `transaction`. */
   options(options: AbortOptions | undefined): void {
     // The transactions of Knex and postgres.js are functions.
     if (typeof options === 'object' || typeof options === 'function')
@@ -58,7 +58,7 @@ export class SendChecks {
         this.#otherField(field, (record as Record<string, unknown>)[field]);
   }
 
-  /** A record may be an object of the application, in which `transaction` is the id of a payment. That only gets a warning. */
+  /** Throws for a misplaced option, and warns of other fields. The value decides, since `transaction` may just be a payment's id. */
   #otherField(field: string, value: unknown): void {
     const isTransaction = field === 'transaction' && typeof (value as { send?: unknown } | null)?.send === 'function';
     const isCondition = field === 'expected' && (value === null || Number.isInteger(value));

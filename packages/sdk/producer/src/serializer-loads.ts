@@ -19,7 +19,7 @@ import type { ProducerSettings } from './options.ts';
 import type { SendOptions } from './outbox-sends.ts';
 import type { ProducerRecord } from './record.ts';
 
-/** `prepare` refuses the records that have no topic. */
+/** A record before validation. Invalid ones pass through here, and `prepare` rejects them later. */
 type AnyRecord = ProducerRecord<unknown, unknown> | null | undefined;
 
 /** One call of `send` or `sendMany`. */
@@ -81,7 +81,7 @@ export class SerializerLoads {
     reject: (error: unknown) => void,
   ): void {
     const topics = [...new Set(records.map((record) => record?.topic))].filter(isTopic);
-    const kept = records.map((record) => this.#keep(record));
+    const kept = records.map((record) => this.#snapshotRecord(record));
     const given = Object(options) as SendOptions;
     const own = { ...given, signal: given.signal, ...('db' in given && { db: given.db }) };
     const timer = this.#platform.timers.after(this.#settings.maxBlockMs, () => this.#expire(waiting));
@@ -112,7 +112,7 @@ export class SerializerLoads {
     for (const waiting of this.#waiting) this.#remove(waiting).reject(error);
   }
 
-  #keep<Given extends AnyRecord>(record: Given): () => Given {
+  #snapshotRecord<Given extends AnyRecord>(record: Given): () => Given {
     if (typeof record !== 'object' || record === null) return () => record;
     // A spread alone would miss the getters of a class.
     const { topic, partition, timestamp, key, value, headers, ...rest } = record;
@@ -128,7 +128,7 @@ export class SerializerLoads {
     return () => ({ ...kept, headers: restoreHeaders() }) as Given;
   }
 
-  /** False if the serializers have all that they need. */
+  /** Starts the loads for a topic. False if the serializers need none. */
   #start(topic: string, load: Load): boolean {
     const ofKey = loadOf(this.#keys, topic, 'key');
     const ofValue = loadOf(this.#values, topic, 'value');

@@ -85,7 +85,7 @@ export class TransactionPool<Key = string | Uint8Array, Value = string | Uint8Ar
   readonly #platform: ClientPlatform;
   readonly #prefix: string;
   readonly #maxBlockMs: number;
-  readonly #turns: Budget;
+  readonly #slots: Budget;
   readonly #producers = new Set<Producer<Key, Value>>();
   /** The producers without a transaction. */
   readonly #idle: Producer<Key, Value>[] = [];
@@ -115,7 +115,7 @@ export class TransactionPool<Key = string | Uint8Array, Value = string | Uint8Ar
     this.#maxBlockMs = resolveProducerOptions({ ...this.#options, transactionalId: this.#prefix }).maxBlockMs;
     this.#platform = platformOf(options);
     warnOfUnknownOptions(this.#platform.logger, options, optionNames);
-    this.#turns = new Budget(integerOption('concurrency', concurrency, 1));
+    this.#slots = new Budget(integerOption('concurrency', concurrency, 1));
     this.#leaveClient = closeWithClient(options, 'transactions', this);
   }
 
@@ -162,7 +162,7 @@ export class TransactionPool<Key = string | Uint8Array, Value = string | Uint8Ar
     const { clock, timers, randomness } = this.#platform;
     const untilMs = clock.monotonicMs() + this.#maxBlockMs;
     for (let attempts = 1; ; attempts += 1) {
-      const endTurn = await this.#takeTurn(untilMs - clock.monotonicMs(), signal);
+      const endTurn = await this.#takeSlot(untilMs - clock.monotonicMs(), signal);
       try {
         return await this.#runOnce(work, signal).finally(endTurn);
       } catch (error) {
@@ -176,12 +176,12 @@ export class TransactionPool<Key = string | Uint8Array, Value = string | Uint8Ar
     }
   }
 
-  async #takeTurn(timeoutMs: number, signal: AbortSignal | undefined): Promise<() => void> {
+  async #takeSlot(timeoutMs: number, signal: AbortSignal | undefined): Promise<() => void> {
     const late = new AbortController();
     const timer = this.#platform.timers.after(Math.max(0, timeoutMs), () => late.abort());
     const forget = signal && whenAborted(this.#platform.timers, signal, () => late.abort());
     try {
-      return await this.#turns.take(1, late.signal);
+      return await this.#slots.take(1, late.signal);
     } catch {
       signal?.throwIfAborted();
       throw new TimedOutError(
@@ -209,7 +209,7 @@ export class TransactionPool<Key = string | Uint8Array, Value = string | Uint8Ar
       this.#idle.push(producer);
       return result;
     } catch (error) {
-      // The next transaction would wait for the commit without a response, whose partitions it may not even need.
+      // Reuse the producer, unless it is fenced or its commit is unresolved. The next transaction would have to wait for that commit.
       if (!(error instanceof ProducerFencedError || error instanceof CommitUnknownError)) {
         this.#idle.push(producer);
         throw error;
@@ -232,7 +232,7 @@ export class TransactionPool<Key = string | Uint8Array, Value = string | Uint8Ar
   }
 }
 
-/** A pool has no rival, and stays usable when it loses an id. Its caller only needs the outcome of the transaction. */
+/** Reports fencing as the transaction's outcome. No other producer shares a pool's ids, and the pool stays usable when it loses one. */
 function withoutFencing(error: OttlaClientError): OttlaClientError {
   // The callback may have used a producer of its own.
   if (!(error instanceof ProducerFencedError) || !isPooledId(error.transactionalId)) return error;
@@ -242,7 +242,7 @@ function withoutFencing(error: OttlaClientError): OttlaClientError {
   );
 }
 
-/** Each later abort of that producer would rewind the consumer. It throws, so that a call without `await` also aborts. */
+/** Refuses offsets, because any later abort of the shared producer would rewind the consumer. It throws even without `await`. */
 function sendOffsets(): never {
   throw new InvalidStateError(
     'the transactions of a pool take no offsets; use a Producer with a transactionalId for this consumer',

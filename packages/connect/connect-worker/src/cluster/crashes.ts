@@ -19,7 +19,7 @@ interface CrashParts {
 export class Crashes {
   readonly #parts: CrashParts;
   readonly #path: string;
-  /** Undefined until the key is written. */
+  /** The number of crashes in a row. Undefined until the key is written. */
   #crashes: number | undefined;
   #hasSurvived = false;
 
@@ -28,7 +28,7 @@ export class Crashes {
     this.#path = parts.store.pathOf('starts', parts.name, parts.task);
   }
 
-  /** Precedes each attempt of the task. `signal` aborts when the task is stopped. */
+  /** Writes the key and counts a crash, once. Call it before each attempt of the task. `signal` aborts when the task is stopped. */
   async begin(signal: AbortSignal): Promise<void> {
     if (this.#crashes !== undefined) return;
     const { store, name, task, changed } = this.#parts;
@@ -37,15 +37,15 @@ export class Crashes {
     this.#crashes = (await store.update('starts', name, counted, task)).crashes;
     if (signal.aborted) return this.end();
     changed();
-    if (this.#crashes > 0) void this.#forget(signal);
+    if (this.#crashes > 0) void this.#resetWhileHealthy(signal);
   }
 
-  /** Follows an orderly stop. */
+  /** Deletes the key after an orderly stop. */
   async end(): Promise<void> {
     await unlessAborted(this.#replaceOwn(undefined), AbortSignal.timeout(lastWriteMsMax));
   }
 
-  /** One crash is an ordinary failover, and is not shown. */
+  /** Adds repeated crashes to the status. A single one is an ordinary failover, and is not shown. */
   appliedTo(status: TaskStatus): TaskStatus {
     const crashes = this.#crashes ?? 0;
     if (crashes < 2) return status;
@@ -55,7 +55,7 @@ export class Crashes {
     return { ...status, warnings: [message, ...(status.warnings ?? [])] };
   }
 
-  async #forget(signal: AbortSignal): Promise<void> {
+  async #resetWhileHealthy(signal: AbortSignal): Promise<void> {
     const context = createPluginContext({ signal });
     await context.sleep(healthyAfterMs);
     this.#hasSurvived = true;
@@ -67,7 +67,7 @@ export class Crashes {
     await this.#replaceOwn({ processId, crashes: 0 });
   }
 
-  /** The task may have moved to another worker, whose key must stay. */
+  /** Replaces or deletes the key only if this process wrote it, because the task may have moved to another worker. */
   async #replaceOwn(start: Start | undefined): Promise<void> {
     const { store } = this.#parts;
     const path = this.#path;

@@ -39,8 +39,8 @@ export interface MemberParts {
 export class Member {
   readonly #parts: MemberParts;
   readonly #keys = new Map<string, Key>();
-  /** By the path of the claim. */
-  readonly #local = new Map<string, Local>();
+  /** The tasks that run here, by the path of their claim: the key that marks this worker as their owner. */
+  readonly #localTasks = new Map<string, Local>();
   readonly #topics = new Map<string, Set<string>>();
   #isDirty = false;
   #wake: (() => void) | undefined;
@@ -61,10 +61,10 @@ export class Member {
         session,
       });
       if (signal.aborted) return;
-      await Promise.all([this.#watch(over.signal, joined), this.#follow(over.signal)]);
+      await Promise.all([this.#watch(over.signal, joined), this.#reconcileOnChanges(over.signal)]);
     } finally {
       over.abort();
-      await Promise.all([...this.#local.values()].map(stopTask));
+      await Promise.all([...this.#localTasks.values()].map(stopTask));
     }
   }
 
@@ -88,7 +88,7 @@ export class Member {
   }
 
   /** Each write is conditional and can be repeated, so a pass may work with keys that are out of date. */
-  async #follow(signal: AbortSignal): Promise<void> {
+  async #reconcileOnChanges(signal: AbortSignal): Promise<void> {
     const context = createPluginContext({ signal });
     while (!signal.aborted) {
       if (!this.#isDirty) {
@@ -111,21 +111,21 @@ export class Member {
   async #reconcile(signal: AbortSignal): Promise<void> {
     const { store, session } = this.#parts;
     const claims = new Map(store.entries('tasks', this.#keys.values()).map(({ key }) => [key.path, key]));
-    const mine = this.#share(claims);
-    for (const [path, local] of this.#local) {
+    const mine = this.#assignedTasks(claims);
+    for (const [path, local] of this.#localTasks) {
       const wanted = mine.get(path);
       const isOwn = claims.get(path)?.sessionId === session.id;
       if (wanted === undefined || !isOwn || versionOf(wanted) !== local.version) this.#stop(path, local);
     }
     for (const [path, wanted] of mine) {
-      if (this.#local.has(path) || signal.aborted) continue;
+      if (this.#localTasks.has(path) || signal.aborted) continue;
       if (claims.get(path)?.sessionId === session.id) this.#start(path, wanted);
       else if (!claims.has(path))
         await this.#write(path, undefined, { state: 'UNASSIGNED', generation: wanted.connector.generation });
     }
     for (const [path, key] of claims) {
       if (key.sessionId !== session.id) continue;
-      const local = this.#local.get(path);
+      const local = this.#localTasks.get(path);
       const status = local?.supervisor?.status ?? { state: 'PAUSED' };
       if (local?.isStopping !== true)
         await this.#write(path, key, local && { ...local.crashes.appliedTo(status), generation: local.generation });
@@ -135,7 +135,7 @@ export class Member {
   }
 
   /** The tasks that this worker should run. */
-  #share(claims: ReadonlyMap<string, Key>): Map<string, Wanted> {
+  #assignedTasks(claims: ReadonlyMap<string, Key>): Map<string, Wanted> {
     const { store, session } = this.#parts;
     const wanted = new Map<string, Wanted>();
     for (const { name, value: connector } of store.entries('configs', this.#keys.values()))
@@ -177,7 +177,7 @@ export class Member {
               this.#changed();
             },
           });
-    this.#local.set(path, {
+    this.#localTasks.set(path, {
       version: versionOf(wanted),
       generation: connector.generation,
       supervisor,
@@ -186,7 +186,7 @@ export class Member {
     });
   }
 
-  /** The secrets of a generation may have been encrypted again, with another key. */
+  /** Decrypts the latest stored secrets of this generation, because they may have been encrypted again with another key. */
   #secretsOf({ name, connector }: Wanted): Promise<RawConfig> {
     const { store } = this.#parts;
     const now = store.entries('configs', this.#keys.values()).find((one) => one.name === name)?.value;
@@ -197,7 +197,7 @@ export class Member {
     if (local.isStopping) return;
     local.isStopping = true;
     void stopTask(local).then(() => {
-      this.#local.delete(path);
+      this.#localTasks.delete(path);
       this.#changed();
     });
   }

@@ -20,35 +20,35 @@ const vectorBytes = 12;
 export class Vault {
   readonly #coordination: Coordination;
   readonly #path: string;
-  readonly #own: string | undefined;
+  readonly #workerKey: string | undefined;
 
   constructor(coordination: Coordination, group: string, secretKey: string | undefined) {
     this.#coordination = coordination;
     this.#path = `/connect-keys/${group}`;
-    this.#own = secretKey?.trim();
-    if (this.#own !== undefined && this.#own.length < secretKeyCharsMin)
+    this.#workerKey = secretKey?.trim();
+    if (this.#workerKey !== undefined && this.#workerKey.length < secretKeyCharsMin)
       throw new ConnectConfigError(
         `The secret key needs at least ${secretKeyCharsMin} random characters. \`openssl rand -hex 32\` makes one.`,
       );
   }
 
   get hasKey(): boolean {
-    return this.#own !== undefined;
+    return this.#workerKey !== undefined;
   }
 
-  /** Only with `hasKey`. */
+  /** Encrypts a connector's secrets. Requires `hasKey`. */
   async seal(name: string, secrets: RawConfig): Promise<Sealed> {
-    assert(this.#own !== undefined, 'secrets are stored only with a key of the workers');
+    assert(this.#workerKey !== undefined, 'secrets are stored only with a key of the workers');
     const iv = crypto.getRandomValues(new Uint8Array(vectorBytes));
-    const key = await keyOf(this.#own);
+    const key = await keyOf(this.#workerKey);
     const bytes = await crypto.subtle.encrypt(cipherOf(name, iv), key, Buffer.from(JSON.stringify(secrets)));
     return { by: 'workers', text: Buffer.concat([iv, new Uint8Array(bytes)]).toString('base64') };
   }
 
-  /** Undefined if this worker lacks the key that has encrypted them. */
+  /** Decrypts a connector's secrets. Undefined if this worker lacks the key that has encrypted them. */
   async open(name: string, sealed: Sealed | undefined): Promise<RawConfig | undefined> {
     if (sealed === undefined) return {};
-    const secret = sealed.by === 'workers' ? this.#own : await this.#stored();
+    const secret = sealed.by === 'workers' ? this.#workerKey : await this.#readClusterKey();
     if (secret === undefined) return undefined;
     const bytes = Buffer.from(sealed.text, 'base64');
     const plain = await crypto.subtle
@@ -68,12 +68,12 @@ export class Vault {
     throw new ConnectConfigError(`This worker cannot decrypt the secrets of ${name}. ${cause} the config again.`);
   }
 
-  async #stored(): Promise<string | undefined> {
+  async #readClusterKey(): Promise<string | undefined> {
     const key = await this.#explained(this.#coordination.get(this.#path));
     return key && textOf(key);
   }
 
-  /** A refusal concerns the worker's own user, and not the caller. */
+  /** Rewords an authorization error, because it is the worker's own user that lacks the right, and not the caller. */
   #explained<Result>(call: Promise<Result>): Promise<Result> {
     return call.catch((cause: unknown) => {
       if (!(cause instanceof OttlaClientError) || cause.kafkaError?.endsWith('AUTHORIZATION_FAILED') !== true)

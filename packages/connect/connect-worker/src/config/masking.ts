@@ -23,8 +23,8 @@ const embeddedOrPath = new RegExp(
   String.raw`(?<=^(?:\w{1,20}:\/\/|\$\{[^}]{0,1000}\})[^/?]{0,1000}[/?])[^]+|${embedded.source}`,
   'gi',
 );
-const whole = /[^]+/g;
-/** For keys that no plug-in of this worker declares. */
+const wholeValue = /[^]+/g;
+/** Guesses from its name whether a setting is secret, if no plug-in of this worker declares it. */
 const secretName = /pass(word|phrase|wd)|secret|token|credential|user\.info|jaas|authorization/i;
 
 /** The texts that messages must not quote from the value of a key. */
@@ -32,11 +32,15 @@ export function secretsIn(raw: RawConfig, key: string, plugins: PluginTable): st
   const text = raw[key] ?? '';
   const pattern = patternOf(raw, key, plugins);
   const parts = (text.match(embedded) ?? []).flatMap((part) => [part, part.replace(/^['{](.*)['}]$/s, '$1')]);
-  const found = [...(pattern === whole ? [text] : []), ...parts, ...(pattern === embeddedOrPath ? keysIn(text) : [])];
+  const found = [
+    ...(pattern === wholeValue ? [text] : []),
+    ...parts,
+    ...(pattern === embeddedOrPath ? keysIn(text) : []),
+  ];
   return found.filter(isLiteral);
 }
 
-/** A server may quote the path or a key in it. Its plain words may also be the names of topics. */
+/** The parts of a secret URL that a server may quote: its path, and segments with a digit. Plain words may be topic names, so they stay. */
 function keysIn(url: string): string[] {
   const path = url.replace(/^\w+:\/\/[^/?]*/, '');
   const keys = path.split(/[/?&=]/).filter((part) => /\d/.test(part));
@@ -47,7 +51,7 @@ export function masked(raw: RawConfig, plugins: PluginTable): RawConfig {
   return Object.fromEntries(Object.entries(raw).map(([key, text]) => [key, hide(text, patternOf(raw, key, plugins))]));
 }
 
-/** A secret returns only to a location where all of it is masked again, so it cannot be moved into a visible one. */
+/** Replaces masks with the stored secrets, but only where they would be masked again, so that a client cannot make one visible. */
 export function unmasked(
   given: RawConfig,
   stored: RawConfig,
@@ -96,7 +100,7 @@ function isPlainAddress(text: string): boolean {
 function patternOf(raw: RawConfig, key: string, plugins: PluginTable): RegExp {
   const setting = declarationOf(raw, key, plugins);
   const isGuessed = (setting === undefined || setting.type === 'map') && secretName.test(key);
-  if (isGuessed || setting?.type === 'password' || setting?.secret === true) return whole;
+  if (isGuessed || setting?.type === 'password' || setting?.secret === true) return wholeValue;
   return setting?.secretPath === true ? embeddedOrPath : embedded;
 }
 

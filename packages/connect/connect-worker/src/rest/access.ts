@@ -34,13 +34,13 @@ export class Access {
   readonly #clock = createPluginContext().clock;
   readonly #log: ThrottledLog;
   /** Accepted logins by their digest, the oldest first. */
-  readonly #kept = new Map<string, Link>();
+  readonly #cachedLinks = new Map<string, Link>();
   /** All links, also those that are not kept but still have requests. */
   readonly #links = new Set<Link>();
   readonly #turns = new LoginTurns();
   /** The digest of the login that was last accepted on a connection. */
   readonly #accepted = new WeakMap<object, string>();
-  #open: { readonly isOpen: boolean; readonly atMs: number } | undefined;
+  #anonymousAccess: { readonly isOpen: boolean; readonly atMs: number } | undefined;
 
   constructor({ bootstrapServers = [], tls, logger }: ClientOptions, prefix: string) {
     // A caller must not get the identity of the worker's certificate.
@@ -61,7 +61,7 @@ export class Access {
   async authorize(caller: Caller, operation: Operation): Promise<boolean> {
     const { authorization } = caller;
     const refusal = await this.#askInTurn(caller, operation);
-    if (refusal === undefined) return authorization === undefined || this.#isOpen();
+    if (refusal === undefined) return authorization === undefined || this.#allowsAnonymous();
     if (authorization === undefined)
       throw new HttpError(401, 'log in with a user or a token of the cluster', challenge);
     if (refusal === 'login') throw new HttpError(401, 'the cluster has refused the login', challenge);
@@ -72,12 +72,12 @@ export class Access {
     await Promise.all([...this.#links].map(({ client }) => client.close()));
   }
 
-  /** A cluster without logins ignores a password, so a password alone proves nothing. */
-  async #isOpen(): Promise<boolean> {
+  /** Whether the cluster needs no login. It then ignores passwords, so an accepted one proves nothing. */
+  async #allowsAnonymous(): Promise<boolean> {
     const atMs = this.#clock.monotonicMs();
-    if (this.#open === undefined || atMs - this.#open.atMs > restCallerMs)
-      this.#open = { isOpen: (await this.#checkWithCluster(undefined, 'describe')) === undefined, atMs };
-    return this.#open.isOpen;
+    if (this.#anonymousAccess === undefined || atMs - this.#anonymousAccess.atMs > restCallerMs)
+      this.#anonymousAccess = { isOpen: (await this.#checkWithCluster(undefined, 'describe')) === undefined, atMs };
+    return this.#anonymousAccess.isOpen;
   }
 
   async #askInTurn({ socket, authorization }: Caller, operation: Operation): Promise<Refusal> {
@@ -87,7 +87,7 @@ export class Access {
     const [address = '', digest] = [socket.remoteAddress, digestOf(authorization)];
     const user = 'username' in login ? login.username : digest;
     const isKept = this.#keptLink(digest) !== undefined;
-    // Beyond the limits, a right guess must get the same response as a wrong one.
+    // Apply the rate limit to cached logins too. Otherwise a correct guess would stand out from the refused wrong ones.
     if (!isKept || this.#accepted.get(socket) !== digest) this.#turns.admit(address, user);
     const refusal = await (isKept ? ask() : this.#turns.inTurn(address, user, ask));
     if (refusal === 'login') this.#log.warn(address, 'connect.login.failed', { address });
@@ -99,12 +99,12 @@ export class Access {
     const digest = digestOf(authorization);
     const link = this.#keptLink(digest) ?? this.#newLink(authorization);
     // Callers without a login share one link, whatever the cluster says.
-    if (authorization === undefined) this.#kept.set(digest, link);
+    if (authorization === undefined) this.#cachedLinks.set(digest, link);
     link.requests += 1;
     try {
       const refusal = await this.#probe(link.client, operation);
-      if (refusal !== 'login') this.#kept.set(digest, link);
-      else if (authorization !== undefined) this.#kept.delete(digest);
+      if (refusal !== 'login') this.#cachedLinks.set(digest, link);
+      else if (authorization !== undefined) this.#cachedLinks.delete(digest);
       return refusal;
     } finally {
       link.requests -= 1;
@@ -112,7 +112,7 @@ export class Access {
     }
   }
 
-  /** A transaction needs the rights of its operations, also if its condition is false and it changes nothing. */
+  /** Tests a right with a transaction whose condition is always false. It changes nothing, but its operations are still authorized. */
   async #probe(client: Coordination, operation: Operation): Promise<Refusal> {
     const path = `${this.#prefix}access`;
     try {
@@ -129,12 +129,12 @@ export class Access {
     }
   }
 
-  /** A link expires also while it is busy, because its stream outlives a change of the password. */
+  /** The cached link of a login. It expires even while it is busy, because its stream would outlive a change of the password. */
   #keptLink(digest: string): Link | undefined {
     const nowMs = this.#clock.monotonicMs();
-    for (const [key, { sinceMs }] of this.#kept)
-      if (nowMs - sinceMs >= restCallerMs || this.#kept.size > restCallersMax) this.#kept.delete(key);
-    return this.#kept.get(digest);
+    for (const [key, { sinceMs }] of this.#cachedLinks)
+      if (nowMs - sinceMs >= restCallerMs || this.#cachedLinks.size > restCallersMax) this.#cachedLinks.delete(key);
+    return this.#cachedLinks.get(digest);
   }
 
   #newLink(authorization: string | undefined): Link {
@@ -145,7 +145,7 @@ export class Access {
   }
 
   #closeUnused(): void {
-    const kept = new Set(this.#kept.values());
+    const kept = new Set(this.#cachedLinks.values());
     for (const link of this.#links) {
       if (link.requests > 0 || kept.has(link)) continue;
       this.#links.delete(link);

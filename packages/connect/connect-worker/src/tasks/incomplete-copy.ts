@@ -30,8 +30,8 @@ export function missedError(
 }
 
 /**
- * For partitions that the sink has never read. A row that has not changed for seven days is missing from a topic with the default
- * retention, and no gap shows that. A limit that was set for the topic itself is its owner's choice.
+ * Throws if the default retention has deleted records of partitions that the sink has never read. A row that has not changed for seven
+ * days would be missing from the copy. A topic with its own `retention.ms`, or with compaction, passes, since its owner chose that.
  */
 export async function rejectExpiredTopics(run: TaskRun, partitions: readonly TopicPartition[]): Promise<void> {
   if (partitions.length === 0) return;

@@ -5,7 +5,7 @@ import { missedWarningMs } from '../limits.ts';
 
 /** What a sink's commit records about a partition, beside the offset. */
 export interface ReadHistory {
-  /** Behind the last record that the sink was given. From there to the committed offset, it needs nothing. */
+  /** The offset after the last record that the sink was given. Up to the committed offset, only markers or skipped records follow. */
   readonly putOffset: number;
   /** The number of deleted offsets, the offset behind the last of them, and when that was noticed. */
   readonly missedCount: number;
@@ -20,7 +20,7 @@ export interface ReadHistory {
   readonly firstReadEnd: number;
 }
 
-/** Metadata of another program, or none, gives zeros. */
+/** Parses the metadata of a committed offset. All fields are 0 if there is none, or another program wrote it. */
 export function historyOf(metadata = ''): ReadHistory {
   const numbers = /^put=(\d+)(?: missed=(\d+),(\d+),(\d+))?(?: tombstones=(\d+),(\d+))?(?: first=(\d+),(\d+))?$/.exec(
     metadata,
@@ -82,7 +82,7 @@ export function withRemovedTombstones(
   return { ...history, tombstonesEnd: removedEnd, tombstonesMissedAtMs };
 }
 
-/** Undefined if there is no recent loss. */
+/** The warning about a partition's missed records or tombstones; undefined if there is no recent loss. */
 export function missedWarningOf(
   { topic, partition }: TopicPartition,
   history: ReadHistory,

@@ -16,7 +16,7 @@ export interface ReadPartition extends TopicPartition {
   history: ReadHistory;
 }
 
-/** Changes the histories, and returns the partitions that have a new one. A partition whose leader does not respond waits for the next call. */
+/** Records removed tombstones in each `history`, and returns the changed partitions. One without a response waits for the next call. */
 export async function checkTombstones<Read extends ReadPartition>(
   run: TaskRun,
   partitions: readonly Read[],
@@ -46,7 +46,7 @@ export async function checkTombstones<Read extends ReadPartition>(
   return changed;
 }
 
-/** Undefined if the cluster does not respond. */
+/** The topic's `delete.retention.ms`; undefined if the cluster does not respond. */
 async function tombstoneRetentionMsOf(run: TaskRun, name: string): Promise<number | undefined> {
   try {
     const [config] = await run.spec.runtime.admin.describeConfigs({ type: 'topic', name }, ['delete.retention.ms']);
@@ -69,7 +69,7 @@ async function offsetsOf<Read extends ReadPartition>(
   if (partitions.length === 0) return new Map();
   const topicPartitions = partitions.map(({ topic, partition }) => ({ topic, partition }));
   const asked = run.spec.runtime.admin.listOffsetsEach(topicPartitions, at, topicCheckMs);
-  // The consumer reports an error, because it meets it too.
+  // Errors are ignored here, because the consumer meets and reports them too.
   const offsets = await Promise.all(
     asked.map((response) =>
       response.then(

@@ -11,10 +11,10 @@ import type { Bytes, StoredRecord } from './stages.ts';
 
 interface Queue {
   readonly partition: number;
-  /** Those from `next` on wait. */
+  /** The polled records. Those from index `next` on are not taken yet. */
   records: StoredRecord[];
   next: number;
-  /** Of all `records`, because the taken ones stay in memory until the last one is taken, or a new one is added. */
+  /** The size of all `records`, because the taken ones stay in memory until the last one is taken, or a new one is added. */
   bytes: number;
   /** The records from `next` to this index have the same timestamp. It is outdated unless `next < tieEnd`. */
   tieEnd: number;
@@ -22,14 +22,14 @@ interface Queue {
   movedEnd: number;
   /** The consumer has returned all records below this offset. */
   position: number;
-  /** Records from this offset on wait for later ends. */
+  /** The last known end offset. Records from there on wait until newer end offsets are known. */
   endOffset: number;
 }
 
 export class PartitionMerge {
   /** The size of the waiting records. It is 0 only if there are none. */
   bytes = 0;
-  /** In the cluster; 0 until it is known. */
+  /** The topic's number of partitions, including those of other tasks; 0 until it is known. */
   partitionCount = 0;
   readonly #queues = new Map<number, Queue>();
 
@@ -52,7 +52,7 @@ export class PartitionMerge {
     return [...this.#queues.values()].every((queue) => offsetOf(queue) >= queue.endOffset);
   }
 
-  /** The new partition may have earlier records than the others, so all wait for new ends. */
+  /** Adds a partition. It may have earlier records than the others, so all wait for new end offsets. */
   assign(partition: number): void {
     this.revoke(partition);
     this.#queues.set(partition, {
@@ -148,7 +148,7 @@ export class PartitionMerge {
   }
 }
 
-/** The earliest queue stays last. */
+/** Inserts a queue into `open`, which is sorted so that the queue with the earliest record is last. */
 function insert(open: Queue[], queue: Queue, partitionCount: number): void {
   let index = open.length;
   for (; index > 0 && compare(open[index - 1] as Queue, queue, partitionCount) < 0; index--)
@@ -193,14 +193,14 @@ function isEmpty({ records, next }: Queue): boolean {
   return next === records.length;
 }
 
-/** With an estimate for the objects of the record. */
+/** A record's size in memory, with an estimate for its objects. */
 export function sizeOf({ key, value, headers }: StoredRecord): number {
   let bytes = queuedItemBytes + (key?.length ?? 0) + (value?.length ?? 0);
   for (const header of headers) bytes += queuedItemBytes + header.key.length + (header.value?.length ?? 0);
   return bytes;
 }
 
-/** A fetched record keeps its whole response in memory. */
+/** Copies the bytes, because a fetched record keeps its whole response in memory. */
 function copyOf(record: StoredRecord): StoredRecord {
   const copy = (bytes: Bytes): Bytes => bytes && Buffer.from(bytes);
   const headers = record.headers.map(({ key, value }) => ({ key, value: copy(value) }));

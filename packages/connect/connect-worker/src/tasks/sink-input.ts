@@ -16,7 +16,7 @@ interface InputOptions {
   readonly hasWholeTopics: boolean;
 }
 
-/** All times are on the monotonic clock. */
+/** The state of one topic. All times are on the monotonic clock. */
 class TopicInput {
   readonly merge = new PartitionMerge();
   /** Until then, the merge waits for partitions that the task does not have. */
@@ -39,7 +39,7 @@ export class SinkInput {
   readonly #consumer: Consumer;
   readonly #options: InputOptions;
   readonly #topics = new Map<string, TopicInput>();
-  #turn = 0;
+  #roundRobinIndex = 0;
   /** The share that the consumer's limits follow. Undefined after an assignment. */
   #appliedShare: MemoryShare | undefined;
 
@@ -56,11 +56,11 @@ export class SinkInput {
     this.#appliedShare = undefined;
   }
 
-  /** Call it before each poll. The consumer does not count paused partitions, so the limit of each partition must bound those. */
+  /** Applies the task's memory share to the consumer, before each poll. Only the per-partition limit bounds paused partitions. */
   followBudget(): void {
-    if (this.#appliedShare === this.#share) return;
-    this.#appliedShare = this.#share;
-    const { batchBytes, prefetchBytes, mergedBytes } = this.#share;
+    if (this.#appliedShare === this.#memoryShare) return;
+    this.#appliedShare = this.#memoryShare;
+    const { batchBytes, prefetchBytes, mergedBytes } = this.#memoryShare;
     const partitionBytes = Math.min(prefetchBytes / 4, mergedBytes / this.#consumer.assignment().length);
     this.#consumer.setByteLimits({
       maxPollBytes: batchBytes,
@@ -72,7 +72,7 @@ export class SinkInput {
 
   /** Splits a batch into those of single calls. One stored batch, or a merge, may have more bytes than a call should get. */
   *split(records: readonly StoredRecord[]): Generator<readonly StoredRecord[]> {
-    const { batchBytes } = this.#share;
+    const { batchBytes } = this.#memoryShare;
     let start = 0;
     let bytes = 0;
     for (let index = 0; index < records.length; index++) {
@@ -112,7 +112,7 @@ export class SinkInput {
       if (input.pausedUntilMs <= this.#nowMs)
         input.pausedUntilMs = this.#nowMs + retryPauseMs(input.postponements++, postponedMsMax);
     }
-    this.#regulate();
+    this.#pauseOrResumePartitions();
   }
 
   /** The next batch. `positions` are those of the consumer behind the polled records. */
@@ -123,18 +123,18 @@ export class SinkInput {
       ([, input]) => input.merge.bytes > 0 && input.pausedUntilMs <= this.#nowMs,
     );
     // A topic with a backlog must not fill every batch.
-    waiting.push(...waiting.splice(0, this.#turn++ % (waiting.length || 1)));
+    waiting.push(...waiting.splice(0, this.#roundRobinIndex++ % (waiting.length || 1)));
     // The last batch has usually stopped just before the ends. Its rest alone would cost the sink a whole call for a few records.
     batch = this.#withMerged(batch, waiting);
     await this.#refreshEnds(waiting.filter(([, { merge }]) => merge.bytes > 0));
     batch = this.#withMerged(batch, waiting);
     this.mayHaveMore = batch.length > 0 && waiting.length > 0;
     this.#trim();
-    this.#regulate();
+    this.#pauseOrResumePartitions();
     return batch;
   }
 
-  get #share(): MemoryShare {
+  get #memoryShare(): MemoryShare {
     return this.#run.spec.runtime.memory.share;
   }
 
@@ -176,7 +176,7 @@ export class SinkInput {
     return batch;
   }
 
-  /** A leader that does not respond delays only its own topics. */
+  /** Requests new end offsets. The wait is short, so a leader that does not respond delays only its own topics. */
   async #refreshEnds(waiting: readonly (readonly [string, TopicInput])[]): Promise<void> {
     const requests = waiting
       .filter(
@@ -240,11 +240,12 @@ export class SinkInput {
     );
   }
 
-  /** A merge needs a record of each partition, so pausing alone cannot bound a topic with hundreds of them. Postponed topics count too. */
+  /** Drops waiting records above the memory limit, to fetch them again. Pausing is not enough, since a merge needs every partition. */
   #trim(): void {
     const merges = [...this.#topics.values()].flatMap(({ merge }) => (merge.bytes > 0 ? merge : []));
-    if (merges.reduce((sum, { bytes }) => sum + bytes, 0) <= this.#share.mergedBytes) return;
-    const shareBytes = this.#share.mergedBytes / 2 / merges.reduce((sum, { partitions }) => sum + partitions.length, 0);
+    if (merges.reduce((sum, { bytes }) => sum + bytes, 0) <= this.#memoryShare.mergedBytes) return;
+    const shareBytes =
+      this.#memoryShare.mergedBytes / 2 / merges.reduce((sum, { partitions }) => sum + partitions.length, 0);
     for (const one of this.#consumer.assignment()) {
       const merge = this.#topics.get(one.topic)?.merge;
       // A partition that was lost and assigned again since the poll has another position.
@@ -258,9 +259,9 @@ export class SinkInput {
    * If a whole batch waits, a partition is polled only when its own records are taken. With fewer, a pause would keep the new records of
    * live traffic out of the next batch. Further merges wait above half the limit, so that `#trim` is rare.
    */
-  #regulate(): void {
+  #pauseOrResumePartitions(): void {
     const nowMs = this.#nowMs;
-    const { mergedBytes, batchBytes } = this.#share;
+    const { mergedBytes, batchBytes } = this.#memoryShare;
     let bytes = 0;
     const full = new Set<PartitionMerge>();
     for (const { merge, pausedUntilMs } of this.#topics.values()) {

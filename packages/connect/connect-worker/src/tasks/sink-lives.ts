@@ -1,8 +1,9 @@
 /**
- * Carries the positions of a sink into the next life of a topic. The offsets of its group end with the topic, or go back with a restore,
+ * Carries the positions of a sink into a topic's next life: the incarnation that starts when it is restored or created again.
+ * The offsets of the sink's group end with the topic, or go back with a restore,
  * while the other system keeps all that it was given. Reading a restored topic from its start would write old rows over new ones.
  *
- * A sink that stores offsets knows its earlier ones. For the others, the key `lives/NAME/TOPIC` has those of the last close.
+ * A sink that stores offsets itself knows its earlier ones. For other sinks, the key `lives/NAME/TOPIC` has the offsets at the last close.
  */
 import { awaitsSharedEnd, messageOf, sharedEndOffset, type TopicLife } from '@ottla/base';
 import {
@@ -41,7 +42,7 @@ export class SinkLives {
   readonly #run: TaskRun;
   readonly #sink: SinkTask;
   readonly #prefix: string;
-  /** By topic, as of its last assignment. */
+  /** The id of each topic's life, as of its last assignment. */
   readonly #lifeIds = new Map<string, string>();
   readonly #warned = new Set<string>();
 
@@ -66,7 +67,7 @@ export class SinkLives {
     return starts;
   }
 
-  /** The offsets are those that the sink has flushed. */
+  /** Stores the flushed offsets with their lives, unless the sink stores offsets itself. */
   async close(offsets: readonly PartitionOffset[]): Promise<void> {
     if (this.#sink.earlierOffsets !== undefined) return;
     const writes = topicsOf(offsets).map((topic) => {
@@ -116,7 +117,7 @@ export class SinkLives {
     throw new RetriableError(`Partition ${waiting} of ${topic} has had no leader since the cluster was restored.`);
   }
 
-  /** Other tasks write the other partitions of the topic. */
+  /** Merges a change into the topic's key with compare-and-set, because other tasks write the entries of their partitions. */
   async #store(topic: string, change: Stored): Promise<void> {
     const { coordination } = this.#run.spec.runtime;
     const path = this.#prefix + topic;

@@ -102,10 +102,10 @@ interface FlowParts {
 }
 
 interface Owned extends ReadPartition {
-  /** Behind the records that the sink has been given. */
+  /** The offset after the records that the sink has been given. */
   offset: number | undefined;
   committed: number | undefined;
-  /** Behind the records that the sink has stored. A deleted topic takes no commit. */
+  /** The offset after the records that the sink has stored. It may be ahead of `committed`, since a deleted topic accepts no commit. */
   flushed?: number;
   /** The offset of the group at the assignment. */
   readonly startOffset: number;
@@ -113,7 +113,7 @@ interface Owned extends ReadPartition {
   lastRewind?: number;
   /** The offsets of unreadable records from `flushed` on. A rewind reads them again, and must not repeat their dead letters. */
   readonly skipped: Set<number>;
-  /** About the loss in `history`. */
+  /** The warning that is shown about the missed records in `history`. */
   warning?: { readonly message: string; readonly end: () => void } | undefined;
 }
 
@@ -121,7 +121,7 @@ class SinkFlow {
   readonly #parts: FlowParts;
   readonly #owned = new Map<string, Owned>();
   /** The last call of the sink. After a failure it stays rejected, so that no further call is made. */
-  #turn: Promise<void> = Promise.resolve();
+  #lastSinkCall: Promise<void> = Promise.resolve();
   readonly #lagWatch: LagWatch;
   #isOver = false;
   #rewinds = 0;
@@ -144,7 +144,7 @@ class SinkFlow {
     const { clock, signal } = run.context;
     // The loop below reports a failure of these calls.
     const listen = (call: () => Promise<void>): Promise<void> =>
-      unlessAborted(this.#inTurn(call), signal).catch(() => undefined);
+      unlessAborted(this.#afterEarlierCalls(call), signal).catch(() => undefined);
     const listener: RebalanceListener = {
       assigned: (partitions) => listen(() => this.#open(partitions)),
       revoked: (partitions) => listen(() => this.#flush(true).then(() => this.#close(partitions))),
@@ -166,7 +166,7 @@ class SinkFlow {
         return owned === undefined || offset === undefined ? [] : { topic, partition, offset, owned };
       });
       const rewinds = this.#rewinds;
-      await this.#inTurn(async () => {
+      await this.#afterEarlierCalls(async () => {
         // The flush of a rebalance may have rewound partitions since the poll.
         const isCurrent = (one: TopicPartition): boolean =>
           rewinds === this.#rewinds || (this.#owned.get(partitionKey(one))?.lastRewind ?? 0) <= rewinds;
@@ -179,7 +179,7 @@ class SinkFlow {
         dueMs = clock.monotonicMs() + intervalMs;
       });
     }
-    await this.#inTurn(async () => {
+    await this.#afterEarlierCalls(async () => {
       await this.#flush(true);
       await this.#close([...this.#owned.values()].map(({ topic, partition }) => ({ topic, partition })));
       this.#isOver = true;
@@ -227,9 +227,11 @@ class SinkFlow {
     owned.warning = message === undefined ? undefined : { message, end: warn(context, message) };
   }
 
-  #inTurn(call: () => Promise<void>): Promise<void> {
-    this.#turn = this.#turn.then(() => (this.#isOver || this.#parts.run.context.signal.aborted ? undefined : call()));
-    return this.#turn;
+  #afterEarlierCalls(call: () => Promise<void>): Promise<void> {
+    this.#lastSinkCall = this.#lastSinkCall.then(() =>
+      this.#isOver || this.#parts.run.context.signal.aborted ? undefined : call(),
+    );
+    return this.#lastSinkCall;
   }
 
   async #open(partitions: readonly TopicPartition[]): Promise<void> {
@@ -243,7 +245,7 @@ class SinkFlow {
       partitions,
       partitions.filter((one) => !positioned.has(partitionKey(one))),
     );
-    // A restore brings back the offsets of its point. They are ahead of the carried ones only if the sink had come that far.
+    // `carried` has offsets from before the topic was restored or replaced. The group's offset wins if the sink had come further.
     const ofGroup = new Map(partitions.map((one, index) => [partitionKey(one), committed[index]?.offset ?? -1]));
     const starts = [...stored, ...carried.filter((one) => one.offset > (ofGroup.get(partitionKey(one)) ?? -1))];
     this.#parts.topics.assignmentChanged();

@@ -75,7 +75,7 @@ export async function requestSnapshot(
   }
 }
 
-/** Requests are records in the topic of the positions. Call it before they are read, and give them to the result. */
+/** Follows snapshot requests in the positions topic. Call it before reading the positions, then pass those to the returned function. */
 export async function followRequests(
   run: TaskRun,
 ): Promise<(known: readonly SourcePosition[]) => NonNullable<SourceContext['snapshotRequests']>> {
@@ -135,7 +135,7 @@ export async function otherWritersLike(run: TaskRun, stages: Stages, sample: Con
     .filter((name) => name !== `${runtime.group}/${pipeline.name}`);
 }
 
-/** Undefined if the topic does not exist. */
+/** The topic's first or next offsets, with the id of its incarnation. Undefined if the topic does not exist. */
 export async function copyStartOf(
   runtime: Runtime,
   topic: string,
@@ -195,13 +195,13 @@ export async function* publishedLike(
   }
 }
 
-/** A record of another program shows no second connector. Nor does one of another table, which this connector may have routed here. */
+/** Names the other connector that wrote an event. Undefined for a plain record, or another table of this source's own database. */
 function otherSourceOf(source: ReturnType<typeof sourceOf>, own: ReturnType<typeof sourceOf>): string | undefined {
   if (source === undefined || (source['name'] === own?.['name'] && source['db'] === own?.['db'])) return undefined;
   return `${String(source['name'])} ${String(source['db'])}`;
 }
 
-/** Undefined unless the value is a change event. */
+/** The `source` field of a change event; undefined for other values. */
 function sourceOf(value: unknown): Readonly<Record<string, unknown>> | undefined {
   const { op, source } = (value ?? {}) as { op?: unknown; source?: unknown };
   return typeof op === 'string' && typeof source === 'object' && source !== null
@@ -209,7 +209,7 @@ function sourceOf(value: unknown): Readonly<Record<string, unknown>> | undefined
     : undefined;
 }
 
-/** Null if a transform drops or refuses the record. */
+/** Applies the transforms to a sample record. Null if one drops or refuses it. */
 export function transformed(stages: Stages, sample: ConnectRecord): ConnectRecord | null {
   try {
     return stages.transform(sample);
@@ -219,7 +219,7 @@ export function transformed(stages: Stages, sample: ConnectRecord): ConnectRecor
   }
 }
 
-/** JSON without a schema gives bytes and decimals back as Base64, which is another value. */
+/** Whether a key has the sample's fields and types. Base64 text, as JSON without a schema returns for bytes, does not match. */
 function hasFieldsOf(key: unknown, { key: wanted, keySchema }: ConnectRecord): boolean {
   const fields = keySchema?.type === 'struct' ? keySchema.fields : [];
   if (typeof key !== 'object' || key === null || Object.keys(key).length !== fields.length) return false;

@@ -38,13 +38,14 @@ class Queue {
   readonly records: Encoded[] = [];
   readonly positions = new Map<string, SourcePosition>();
   readonly acknowledgements: (() => unknown)[] = [];
-  /** For the topic of the positions. */
+  /** Records with the ids of the written topics. They are stored with the positions. */
   readonly topicRecords: Encoded[] = [];
+  /** How many of `records` are dead letters. */
   letters = 0;
-  /** Of keys and values. */
+  /** The size of the keys and values. */
   payloadBytes = 0;
   headerBytes = 0;
-  /** It has the end of batches that continued. No more are added, because those might keep the transaction open. */
+  /** Set when a series of batches that must commit together has ended. A further batch might start another, and delay the commit. */
   isClosed = false;
 
   get bytes(): number {
@@ -104,7 +105,7 @@ interface FlowParts {
   readonly bad: BadRecords;
   readonly positions: Positions;
   readonly producer: Producer<Bytes, Bytes>;
-  /** Only for a source of tables. Another one may change its schema with each record. */
+  /** Detects changes of a key's schema. Only for a source of tables, because others may change their schema with each record. */
   readonly keyChanges: KeyChanges | undefined;
 }
 
@@ -132,7 +133,7 @@ class SourceFlow {
     const reading = unlessAborted(this.#read(source, topics), this.#parts.run.spec.stopping);
     const end = (): void => {
       this.#isReading = false;
-      this.#changed();
+      this.#notifyChange();
     };
     reading.then(end, end);
     await this.#write().finally(end);
@@ -151,7 +152,7 @@ class SourceFlow {
     const isReading = (): boolean => this.#isReading && !run.context.signal.aborted;
     while (isReading()) {
       if (this.#queue.bytes >= run.spec.runtime.memory.share.queueBytes || this.#queue.isClosed) {
-        await this.#change();
+        await this.#waitForChange();
         continue;
       }
       const batch = await run.retrying(() => source.poll());
@@ -197,7 +198,7 @@ class SourceFlow {
     return converted;
   }
 
-  /** The producer would fail the whole transaction for such a record. */
+  /** Throws a `DataError` for a record that the producer would refuse, which would fail the whole transaction. */
   #check(record: Encoded, isKnownTopic: boolean): void {
     const bytesMax = this.#parts.run.spec.pipeline.common['producer.override.max.request.size'];
     this.#parts.stages.stage = 'KAFKA_PRODUCE';
@@ -213,7 +214,7 @@ class SourceFlow {
       throw new DataError('Its timestamp is no number of milliseconds since 1970.');
   }
 
-  /** A compacted topic would refuse the whole transaction for a record without a key, again after each start. Null if it is left out. */
+  /** Gives a keyless record its `compactionKey`, or skips it (null). A compacted topic would refuse the whole transaction. */
   async #withKey(record: ConnectRecord, topics: SourceTopics): Promise<Encoded | null> {
     const { run, stages, bad } = this.#parts;
     const keyed =
@@ -259,7 +260,7 @@ class SourceFlow {
     if (committed !== undefined) queue.acknowledgements.push(committed);
     queue.isClosed = this.#continues && !continues && queue.bytes > 0;
     this.#continues = continues;
-    this.#changed();
+    this.#notifyChange();
     return isNew;
   }
 
@@ -282,11 +283,11 @@ class SourceFlow {
     }
   }
 
-  /** After a week without a transaction, the producer would count as fenced. The tombstone for no topic changes nothing. */
+  /** Waits for work. At `dueMs` it queues a harmless tombstone, because a producer is fenced after a week without a transaction. */
   async #idleUntil(dueMs: number): Promise<void> {
     const { clock, timers } = this.#parts.run.context;
-    const timer = timers.after(Math.max(0, dueMs - clock.monotonicMs()), () => this.#changed());
-    await this.#change();
+    const timer = timers.after(Math.max(0, dueMs - clock.monotonicMs()), () => this.#notifyChange());
+    await this.#waitForChange();
     timer.cancel();
     if (clock.monotonicMs() >= dueMs) this.#queue.topicRecords.push(this.#parts.positions.recordOfTopic('', null));
   }
@@ -300,7 +301,7 @@ class SourceFlow {
       if (continues && isLast) return open.abort().then(() => undefined);
       const count = queue.records.length - queue.letters;
       this.#queue = new Queue();
-      this.#changed();
+      this.#notifyChange();
       for (const position of queue.positions.values()) queue.records.push(positions.recordOf(position));
       queue.records.push(...queue.topicRecords);
       if (queue.records.length > 0) await this.#sendRecords(open, queue.records.splice(0));
@@ -308,8 +309,8 @@ class SourceFlow {
       for (const acknowledge of queue.acknowledgements) acknowledgements.push(acknowledge);
       if (!continues || run.context.clock.monotonicMs() > endMs) return acknowledgements;
       if (this.#queue.bytes > 0 || !this.#continues || !this.#isReading) continue;
-      const timer = run.context.timers.after(endMs - run.context.clock.monotonicMs(), () => this.#changed());
-      await this.#change();
+      const timer = run.context.timers.after(endMs - run.context.clock.monotonicMs(), () => this.#notifyChange());
+      await this.#waitForChange();
       timer.cancel();
     }
   }
@@ -323,11 +324,11 @@ class SourceFlow {
     }
   }
 
-  #change(): Promise<void> {
+  #waitForChange(): Promise<void> {
     return new Promise((resolve) => this.#waiting.push(resolve));
   }
 
-  #changed(): void {
+  #notifyChange(): void {
     for (const resolve of this.#waiting.splice(0)) resolve();
   }
 }

@@ -36,8 +36,8 @@ export class SourceTopics {
   readonly #restoring = new Set<string>();
   readonly #compacted = new Map<string, boolean>();
   /** The topics whose configs the worker may not read. */
-  readonly #hidden = new Set<string>();
-  /** These two are committed with the next batch. */
+  readonly #unreadableConfigs = new Set<string>();
+  /** The changed entries of `#written`, and the origins that have lost records. Both are committed with the next batch. */
   readonly #changed = new Set<string>();
   readonly #losses = new Map<string, 'replaced' | 'keyless'>();
   #isDeclared = false;
@@ -49,22 +49,23 @@ export class SourceTopics {
     this.mayDrop = parts.source.topicLacksRecords !== undefined && !parts.isOutbox;
   }
 
-  /** Positions without ids belong to the present topics. `routed` applies the transforms to a topic. */
+  /** Compares the stored topic ids with the present ones, and adopts those that are missing. `routed` applies the transforms to a topic. */
   async start(routed: (origin: string) => string | undefined): Promise<void> {
     const { run, source } = this.#parts;
     const ids = await this.#presentIds();
     if (this.#parts.isFirstStart) await this.#findLostPositions();
     for (const [topic, written] of this.#written) {
       const topicId = ids.get(topic) ?? '';
-      if (written.topicId !== '' && written.topicId !== topicId) await this.#lose(topic, { ...written, topicId });
+      if (written.topicId !== '' && written.topicId !== topicId)
+        await this.#handleReplacedTopic(topic, { ...written, topicId });
       this.#showLoss(topic);
     }
-    this.#note(this.#positionsTopic, ids.get(this.#positionsTopic));
+    this.#recordTopicId(this.#positionsTopic, ids.get(this.#positionsTopic));
     for (const origin of source.topics?.() ?? []) {
       const topic = routed(origin);
-      if (topic !== undefined) this.#note(topic, ids.get(topic), origin);
+      if (topic !== undefined) this.#recordTopicId(topic, ids.get(topic), origin);
     }
-    run.repeat(() => this.#check());
+    run.repeat(() => this.#checkTopicIds());
     run.repeat(() => this.#declare());
   }
 
@@ -73,18 +74,18 @@ export class SourceTopics {
     return origins !== undefined && (origins.has(origin) || origins.size >= topicOriginsMax);
   }
 
-  /** Precedes the first record for a topic. */
+  /** Creates the topic if necessary, and records its id and the record's origin. Call it before the first such record. */
   async add({ topic, key }: Encoded, record: ConnectRecord): Promise<void> {
     const { runtime, pipeline, events } = this.#parts.run.spec;
     if (!this.#used.has(topic)) await this.#create(topic, key !== null || record.compactionKey !== undefined);
     const described = await findTopic(runtime.admin, topic);
     // The check takes the id later if the node does not know the new topic yet.
-    this.#note(topic, described?.topicId ?? '', record.topic);
+    this.#recordTopicId(topic, described?.topicId ?? '', record.topic);
     this.#used.set(topic, (this.#used.get(topic) ?? new Set<string>()).add(record.topic));
     events.usesTopic(pipeline.scrubber.text(topic));
   }
 
-  /** A record for such a topic would hold up all tables. The copy after the restore has its row. */
+  /** Whether the topic is being restored. Its records are dropped, or they would hold up all tables. The later copy has their rows. */
   isRestoring(topic: string): boolean {
     return this.#restoring.size > 0 && this.#restoring.has(topic);
   }
@@ -96,7 +97,7 @@ export class SourceTopics {
 
   /** Also true if the worker lacks the right to find that out. */
   async mayBeCompacted(topic: string): Promise<boolean> {
-    return (await this.isCompacted(topic)) || this.#hidden.has(topic);
+    return (await this.isCompacted(topic)) || this.#unreadableConfigs.has(topic);
   }
 
   droppedKeyless(origin: string): void {
@@ -143,7 +144,7 @@ export class SourceTopics {
       .describeConfigs({ type: 'topic', name: topic }, ['cleanup.policy'])
       .catch((error: unknown) => {
         if (!isUnauthorized(error)) throw error;
-        this.#hidden.add(topic);
+        this.#unreadableConfigs.add(topic);
         return [];
       });
     const isCompacted = policy?.value?.includes('compact') === true;
@@ -151,8 +152,8 @@ export class SourceTopics {
     return isCompacted;
   }
 
-  /** Never replaces an id, because that would hide a loss. */
-  #note(topic: string, presentId: string | undefined, origin?: string): void {
+  /** Stores a topic's id and origin. It never replaces a stored id, because that would hide a loss. */
+  #recordTopicId(topic: string, presentId: string | undefined, origin?: string): void {
     if (presentId === undefined) return;
     const old = this.#written.get(topic) ?? { topicId: '', origins: [] };
     const topicId = old.topicId || presentId;
@@ -179,14 +180,14 @@ export class SourceTopics {
     this.#isDeclared = false;
   }
 
-  /** The stored id of that topic was deleted with it. Only its life shows that it had a predecessor. */
+  /** Detects that the positions topic was deleted. Its stored id went with it, so only its `originId` shows a predecessor. */
   async #findLostPositions(): Promise<void> {
     const found = await findTopic(this.#parts.run.spec.runtime.admin, this.#positionsTopic);
     if (found !== undefined && found.life.originId !== found.topicId)
-      await this.#lose(this.#positionsTopic, { topicId: found.topicId, origins: [] });
+      await this.#handleReplacedTopic(this.#positionsTopic, { topicId: found.topicId, origins: [] });
   }
 
-  async #lose(topic: string, present: WrittenTopic): Promise<void> {
+  async #handleReplacedTopic(topic: string, present: WrittenTopic): Promise<void> {
     const { context } = this.#parts.run;
     if (!this.mayDrop || topic === this.#positionsTopic || present.origins.length >= topicOriginsMax)
       this.#set(topic, { ...present, lostAtMs: context.clock.wallMs() });
@@ -215,14 +216,14 @@ export class SourceTopics {
     void context.sleep(leftMs).then(() => context.signal.aborted || end());
   }
 
-  /** A topic serves no client until its restore ends. Only an operator may ask for the restores themselves. */
+  /** Infers a running restore from a topic that does not respond, because only an operator may list restores. */
   async #isBeingRestored(topic: string): Promise<boolean> {
     const { runtime } = this.#parts.run.spec;
     if (((await findTopic(runtime.admin, topic))?.life.continues.length ?? 0) === 0) return false;
     return (await unlessAborted(offsetsOf(runtime, topic, 'latest'), AbortSignal.timeout(topicCheckMs))) === undefined;
   }
 
-  /** The list also lacks topics whose rights were revoked, and those have lost nothing. */
+  /** The ids of the existing topics. One that the worker may no longer see keeps its stored id, because it has lost nothing. */
   async #presentIds(): Promise<Map<string, string>> {
     const { admin } = this.#parts.run.spec.runtime;
     const ids = new Map((await admin.listTopics()).map(({ name, topicId }) => [name, topicId]));
@@ -237,13 +238,13 @@ export class SourceTopics {
     return ids;
   }
 
-  async #check(): Promise<void> {
+  async #checkTopicIds(): Promise<void> {
     const { run } = this.#parts;
     // The user may have changed a policy.
     this.#compacted.clear();
     const ids = await this.#presentIds();
     for (const [topic, { topicId }] of [...this.#written]) {
-      if (topicId === '') this.#note(topic, ids.get(topic));
+      if (topicId === '') this.#recordTopicId(topic, ids.get(topic));
       else if (topicId !== ids.get(topic) && !this.#restoring.has(topic))
         run.restart(`The topic ${topic} was deleted or replaced.`);
     }

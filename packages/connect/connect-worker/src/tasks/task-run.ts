@@ -143,7 +143,7 @@ export class TaskRun {
   }
 }
 
-/** A server may ask all tasks for the same pause. The jitter only lengthens that one, because an earlier call would be refused. */
+/** The longer of the backoff and the server's `retryAfterMs`. Jitter only lengthens the latter, since an earlier call would be refused. */
 export function retryPauseMs(failures: number, delayMsMax: number, retryAfterMs = 0): number {
   const chance = chanceOf(defaultClientPlatform().randomness);
   const ownMs = backoffMs({ firstMs: backoffMsMin, maxMs: delayMsMax }, failures + 1, chance);

@@ -13,7 +13,7 @@ export interface Difference {
   readonly name: string;
   readonly key: string;
   readonly kind: 'only in the table' | 'only in the topic' | 'differs';
-  /** Those that differ. */
+  /** The columns whose values differ. */
   readonly columns: readonly string[];
 }
 
@@ -44,23 +44,23 @@ export class Comparison {
   /** By name: the time and the offset of the last `TRUNCATE`. */
   readonly #truncations = new Map<string, readonly [number, number]>();
   /** The parts that may have differences. */
-  #open = Array.from({ length: comparedParts }, (_, part) => part);
+  #partsToCompare = Array.from({ length: comparedParts }, (_, part) => part);
 
   addRow(row: ComparedRow): void {
     this.#add('table', row, []);
   }
 
-  /** The versions of a partition come in their order. */
+  /** Adds a row as one record of the topic has it. Call it in offset order for each partition. A row without a key is a `TRUNCATE`. */
   addVersion(row: ComparedRow, { partition, offset, timestamp, isOld }: Position): void {
     if (row.key === undefined) this.#truncations.set(row.name, [timestamp, offset]);
     else this.#add('topic', row, [partition, timestamp, offset, Number(isOld)]);
   }
 
-  /** It may be called again after more versions were added. */
+  /** Counts and lists the keys that differ. It may be called again after more versions were added. */
   async differences(signal: AbortSignal): Promise<{ readonly count: number; readonly listed: Difference[] }> {
     const [listed, open] = [[] as Difference[], new Set<number>()];
     let count = 0;
-    for (const part of this.#open) {
+    for (const part of this.#partsToCompare) {
       const passes = Math.ceil(
         (this.#spill.bytesOf(`table${part}`) + this.#spill.bytesOf(`topic${part}`)) / comparedBytesMax,
       );
@@ -77,7 +77,7 @@ export class Comparison {
         }
       }
     }
-    this.#open = [...open];
+    this.#partsToCompare = [...open];
     const order = new Intl.Collator('en', { numeric: true });
     return { count, listed: listed.sort((one, other) => order.compare(one.name + one.key, other.name + other.key)) };
   }
@@ -125,6 +125,7 @@ export class Comparison {
       state.position,
       this.#truncations.get(name),
     ];
+    // A version from before the last TRUNCATE counts as deleted.
     if ((time - cutTime || offset - cutOffset) < 0) state.version = null;
     if (state.isMatched || matches(state)) return undefined;
     const kind = state.version === null ? 'only in the table' : state.row === null ? 'only in the topic' : 'differs';
@@ -149,7 +150,7 @@ function matches(state: State): boolean {
     : differingColumns(state).length === 0;
 }
 
-/** A version from before a column was added has null there. */
+/** The columns in which the row and its version differ. A column that a complete version lacks was added later, and counts as null. */
 function differingColumns({ row, version, isPartial }: State): string[] {
   if (row === null || version === null) return [];
   return Object.keys(row).filter((column) =>

@@ -10,12 +10,12 @@ const unchangedMarks: readonly unknown[] = [
   Buffer.from(mark).toString('base64'),
 ];
 
-/** A column that is widened keeps its values, while its events get more zeros or a smaller unit. */
+/** Types that are normalized before a comparison. After a column is widened, equal values have more trailing zeros or a smaller unit. */
 const padded = new Set<string | undefined>([logicalNames.decimal, 'io.debezium.time.ZonedTimestamp']);
 const inMilliseconds = new Set<string | undefined>(['io.debezium.time.Timestamp', 'io.debezium.time.Time']);
 const instant = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d+Z$/;
 
-/** Undefined for a row without a key. */
+/** Converts a record to the row that is compared with the table. Undefined if it has no key. */
 export function rowOfEvent(
   name: string,
   key: SchemaAndValue,

@@ -76,7 +76,7 @@ class Verification {
   readonly #topics = new Set<string>();
   /** By topic and partition: the records before these offsets must have taken effect. */
   readonly #starts = new Map<string, number>();
-  /** With the number of rows or records that each concerns. */
+  /** The notes for the verdict, each with the number of rows or records that it concerns. */
   readonly #notes = new Map<string, number>();
   readonly #counts = { rows: 0, records: 0, uncompared: 0 };
 
@@ -98,12 +98,12 @@ class Verification {
       throw new ConnectConfigError('CloudEvents cannot be compared with rows.');
     // Only the rows will tell which topics they go to.
     for (const { name } of await spec.runtime.admin.listTopics())
-      this.#start(await offsetsOf(spec.runtime, name, 'latest'));
+      this.#setStartOffsets(await offsetsOf(spec.runtime, name, 'latest'));
     const task = await plugin.scan(spec.pipeline.config, {
       ...{ ...context, positions: [], position: () => undefined },
       reject: ({ topic }, error) =>
         this.#note(`Rows for ${topic} cannot be published: ${traceOf(error, spec.pipeline)}`),
-      // An empty table has no row that would name its topic.
+      // The source calls this for each table, so the topic of an empty table is compared too.
       published: (sample) => {
         this.#topics.add(transformed(this.#stages, sample)?.topic ?? sample.topic);
         return (async function* () {})();
@@ -167,7 +167,7 @@ class Verification {
   async #untilWritten(): Promise<number> {
     const { context, spec } = this.#run;
     const waitMs = this.#options.waitMs ?? verifyWaitMsDefault;
-    for (const topic of this.#topics) this.#start(await offsetsOf(spec.runtime, topic, 'latest'));
+    for (const topic of this.#topics) this.#setStartOffsets(await offsetsOf(spec.runtime, topic, 'latest'));
     for (let [least, endMs] = [Infinity, Infinity]; ; ) {
       const lags = new Map(this.#starts);
       for (const { partition, offset } of await readOffsets(spec.runtime, spec.pipeline)) {
@@ -232,7 +232,7 @@ class Verification {
     };
   }
 
-  #start(offsets: readonly PartitionOffset[]): void {
+  #setStartOffsets(offsets: readonly PartitionOffset[]): void {
     for (const { topic, partition, offset } of offsets) this.#starts.set(`${topic}/${partition}`, offset);
   }
 

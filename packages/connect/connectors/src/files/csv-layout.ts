@@ -35,7 +35,7 @@ interface Row {
 /** A comma is also a decimal mark and common in text, so it wins only if it fits better than the others. */
 const separators = ['\t', ';', '|', ','];
 
-/** Undefined while the file has no complete row. */
+/** Finds the separator, the columns and the start of the data. Undefined while the file has no complete row. */
 export function detectLayout(sample: Buffer, options: LayoutOptions): CsvLayout | undefined {
   const [first] = piecesOf(sample, options.encoding);
   const named = /^"?sep=(.)"?[,;\t]*$/i.exec(first?.text ?? '')?.[1];
@@ -89,6 +89,7 @@ function fitOf(rows: readonly Row[]): number {
   const wide = below.filter((row) => row.width > 1).length;
   // One column of text may have a separator in some rows.
   if (index < 0 || (index > 0 && (wide < 2 || wide * 2 <= below.length))) return 0;
+  // The fractions only break ties: first for a table that starts in the first row, then for more columns.
   return below.filter((row) => row.width === width).length + (index === 0 ? 0.5 : 0) + Math.min(width, 400) / 1000;
 }
 

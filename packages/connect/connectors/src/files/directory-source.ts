@@ -117,7 +117,7 @@ export class DirectorySourceTask implements SourceTask {
     return undefined;
   }
 
-  /** For a file that was modified after it was finished. The reader's fingerprint does not cover the middle of a file. */
+  /** Whether a finished file was rewritten, not just appended to. The reader's fingerprint would miss a change in the middle. */
   async #isReplaced(path: string, offset: JsonObject, state: FileState): Promise<boolean> {
     const { modified, failed, size, digest, position } = offset;
     if (typeof modified !== 'number' || failed === true) return false;
@@ -138,7 +138,7 @@ export class DirectorySourceTask implements SourceTask {
     }
   }
 
-  /** A time in the future comes from the clock of another machine, and says nothing. */
+  /** Whether the file has reached `file.minimum.age.ms`. A time far in the future also passes, since it comes from another clock. */
   #isOldEnough({ mtimeMs }: FileState): boolean {
     return Math.abs(this.#context.clock.wallMs() - mtimeMs) >= this.#config['file.minimum.age.ms'];
   }

@@ -65,9 +65,10 @@ export class FileReader {
     const head = await this.#file.read(0, 64);
     // The encoding is not certain before a byte-order mark is whole.
     if (head.length < 4 && ending !== 'complete' && !head.includes('\n')) return [];
-    const { name, markBytes } = this.#explained(() => encodingOfFile(head, encodingOf(this.#config)));
+    const { name, markBytes } = this.#withFileInError(() => encodingOfFile(head, encodingOf(this.#config)));
     const from = { ...this.offset, position: Math.max(this.offset.position, markBytes) };
-    const start = this.#format === 'csv' && !from.csv ? await this.#behindHeader(from, name, markBytes, ending) : from;
+    const start =
+      this.#format === 'csv' && !from.csv ? await this.#offsetAfterHeader(from, name, markBytes, ending) : from;
     if (start === undefined) return [];
     for (let length = fileReadBytes; ; length = Math.min(length * 4, fileRecordBytesMax)) {
       const bytes = await this.#file.read(start.position, length);
@@ -118,7 +119,7 @@ export class FileReader {
     }
   }
 
-  /** Undefined for an empty row. Throws the second half of a sentence. */
+  /** Parses a line or row; undefined if it is empty. An error has only the reason, and the caller adds the file and line. */
   #recordOf(text: string, piece: Piece, { csv }: FileOffset): ConnectRecord | undefined {
     const { topic } = this.#config;
     if (this.#format === 'lines') return { topic, value: text, valueSchema: stringSchema };
@@ -141,7 +142,7 @@ export class FileReader {
     return { topic, value, valueSchema: this.#schema };
   }
 
-  async #behindHeader(from: FileOffset, encoding: string, markBytes: number, ending: Ending) {
+  async #offsetAfterHeader(from: FileOffset, encoding: string, markBytes: number, ending: Ending) {
     const sample = await this.#file.read(markBytes, fileReadBytes);
     const isFull = sample.length === fileReadBytes;
     const options = {
@@ -151,7 +152,7 @@ export class FileReader {
       skipLines: this.#config['csv.skip.lines'],
       isComplete: !isFull && ending !== 'growing',
     };
-    const layout = this.#explained(() => detectLayout(sample, options));
+    const layout = this.#withFileInError(() => detectLayout(sample, options));
     if (layout === undefined && isFull) throw this.#error(`its first ${fileReadBytes} bytes have no complete row.`);
     if (layout === undefined) return undefined;
     const { bytes, lines, ...csv } = layout;
@@ -168,7 +169,7 @@ export class FileReader {
     this.#schema = undefined;
   }
 
-  #explained<Result>(action: () => Result): Result {
+  #withFileInError<Result>(action: () => Result): Result {
     try {
       return action();
     } catch (error) {

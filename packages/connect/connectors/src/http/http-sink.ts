@@ -80,14 +80,14 @@ export class HttpSink implements DirectSink {
     this.batchRecordsMax = Math.max(size, 100, Math.min(wanted, httpSinkRecordsMax));
   }
 
-  /** After a failure it starts no request, and waits for those in flight. */
+  /** Sends the records. After a failure it starts no further request, and throws once those in flight have ended. */
   async put(records: readonly SinkRecord[]): Promise<void> {
     const isRepeat = records.length === this.#current.length && records.every((one, at) => one === this.#current[at]);
     if (!isRepeat || this.#sequences.every((batches) => batches.length === 0)) {
       this.#sequences = [];
       const sequences: Batch[][] = [];
       for (const some of this.#split(records)) sequences.push(await this.#batchesOf(some));
-      // A busy key that began last would keep all others waiting.
+      // Start the longest sequences first, or a busy key that starts last would delay the whole `put`.
       this.#sequences = sequences.sort((one, other) => other.length - one.length);
     }
     this.#current = records;
@@ -127,7 +127,7 @@ export class HttpSink implements DirectSink {
     return sequences.values();
   }
 
-  /** Returns the halves of a refused batch, and nothing for a settled one. */
+  /** Sends one request. If the server refuses a batch of several records, returns its halves to send next. */
   async #send(batch: Batch): Promise<Batch[]> {
     const { url, isDelete, items } = batch;
     const request = isDelete
@@ -247,7 +247,7 @@ export class HttpSink implements DirectSink {
   }
 }
 
-/** Only a request could test the rest. */
+/** A dry run checks only null values and keys. Anything else would need a real request. */
 export function dryRunOf(config: Config): SinkDryRun {
   return {
     tryRecord: (record) => {
@@ -265,7 +265,7 @@ function urlKeyOf({ key }: SinkRecord, template: string): string | undefined {
   return /^\.{0,2}$/.test(text) ? undefined : text;
 }
 
-/** Of several failures, the one with the longest pause counts. One that cannot be retried has no end. */
+/** Ranks failures, so that `put` throws the one with the longest pause. An error that cannot be retried ranks highest. */
 function pauseMsOf(error: unknown): number {
   return isRetriable(error) ? (error.retryAfterMs ?? 0) : Infinity;
 }

@@ -43,7 +43,7 @@ export async function send({ method, url, body }: Request, config: Config, conte
   }
 }
 
-/** Any response counts, because only a real record could test the rest. */
+/** Checks that the server is reachable. Any status passes, because only a real record could test the path and the login. */
 export async function checkServer(config: Config, context: PluginContext): Promise<Finding[]> {
   const url = new URL(config['http.api.url']).origin;
   const { status, text } = await send({ method: 'HEAD', url }, config, context);
@@ -63,7 +63,7 @@ function headersOf(config: Config): Headers {
   return headers;
 }
 
-/** Reads the body so that the connection can be used again. A response to a failed login may quote the secret. */
+/** The start of the body, or nothing after a failed login, where it may quote the secret. Reads on so the connection is reusable. */
 async function excerptOf({ body, status }: Response): Promise<string> {
   let [text, length] = ['', 0];
   try {
@@ -78,7 +78,7 @@ async function excerptOf({ body, status }: Response): Promise<string> {
   return status === 401 || status === 403 ? '' : printable(text.trim());
 }
 
-/** Seconds or a date. A date is compared with the server's own clock, if the response has it. */
+/** Parses `Retry-After`, which has seconds or a date. A date is compared with the server's own clock, if the response has it. */
 function retryAfterOf(headers: Headers, nowMs: number): number | undefined {
   const text = headers.get('retry-after') ?? '';
   const serverMs = Date.parse(headers.get('date') ?? '') || nowMs;

@@ -1,4 +1,4 @@
-/** The collections that a source reads, and the change stream of them. */
+/** Selects the collections that a MongoDB source reads, and opens their change stream. */
 import { messageOf } from '@ottla/base';
 import { ConnectConfigError, type JsonObject } from '@ottla/connect';
 import type { ChangeStream, ChangeStreamOptions, Document, MongoClient, Timestamp } from 'mongodb';
@@ -7,24 +7,24 @@ import { type Change, changeProjection, type Namespace, operations, rawFields } 
 import { changeWaitMs } from './limits.ts';
 import type { SourceConfig } from './settings.ts';
 
-const lists = [
+const filterSettings = [
   { setting: 'database.include.list', ofDatabase: true, includes: true },
   { setting: 'database.exclude.list', ofDatabase: true, includes: false },
   { setting: 'collection.include.list', ofDatabase: false, includes: true },
   { setting: 'collection.exclude.list', ofDatabase: false, includes: false },
 ] as const;
 
-const ownDatabases: readonly string[] = ['admin', 'config', 'local'];
+const systemDatabases: readonly string[] = ['admin', 'config', 'local'];
 
-/** Events after which a copy may differ, although no document has changed. */
+/** Events that remove or move a whole collection, without an event for each of its documents. */
 export const structuralChanges: readonly string[] = ['drop', 'rename'];
 
 export const nameOf = ({ db, coll }: Namespace): string => `${db}.${coll}`;
 
 export class Capture {
   readonly #config: SourceConfig;
-  readonly #filters: readonly ((typeof lists)[number] & { readonly regex: string; readonly pattern: RE2JS })[];
-  /** Empty if the scope is wider. */
+  readonly #filters: readonly ((typeof filterSettings)[number] & { readonly regex: string; readonly pattern: RE2JS })[];
+  /** The parts of `capture.target`. `coll` is empty for a whole database, and both are empty for the whole deployment. */
   readonly #target: Namespace;
 
   /** Throws a `ConnectConfigError` for an invalid pattern. */
@@ -32,7 +32,7 @@ export class Capture {
     const [db = '', ...rest] = (config['capture.target'] ?? '').split('.');
     this.#config = config;
     this.#target = { db, coll: rest.join('.') };
-    this.#filters = lists
+    this.#filters = filterSettings
       .filter(({ setting }) => config[setting].length > 0)
       .map((list) => {
         const regex = `(?i)^(?:${config[list.setting].join('|')})$`;
@@ -44,30 +44,30 @@ export class Capture {
       });
   }
 
-  /** Empty for the whole deployment. */
+  /** The `capture.target` setting: DATABASE, DATABASE.COLLECTION, or empty for the whole deployment. */
   get target(): string {
     return this.#config['capture.target'] ?? '';
   }
 
-  /** The settings that choose the collections. */
+  /** The settings that select the collections. The source stores them, to find out after a restart which collections were added. */
   get choice(): JsonObject {
     const chosen = this.#filters.map(({ setting }): [string, string[]] => [setting, [...this.#config[setting]]]);
     return { 'capture.target': this.target, ...Object.fromEntries(chosen) };
   }
 
-  /** The capture with an earlier `choice`. */
+  /** A capture that selects collections by a stored `choice` instead of the current settings. */
   with(choice: JsonObject): Capture {
     const textsOf = (name: string): string[] => [choice[name]].flat().filter((one) => typeof one === 'string');
-    const chosen = Object.fromEntries(lists.map(({ setting }) => [setting, textsOf(setting)]));
+    const chosen = Object.fromEntries(filterSettings.map(({ setting }) => [setting, textsOf(setting)]));
     return new Capture({ ...this.#config, ...chosen, 'capture.target': textsOf('capture.target')[0] });
   }
 
   has({ db, coll }: Namespace): boolean {
     const isInTarget = [db, ''].includes(this.#target.db) && [coll, ''].includes(this.#target.coll);
-    return isInTarget && this.#passes(db, true) && this.#passes(`${db}.${coll}`, false);
+    return isInTarget && this.#passesFilters(db, true) && this.#passesFilters(`${db}.${coll}`, false);
   }
 
-  /** Ordered by name. Views and time series have no change stream, and are listed only as their own `type`. */
+  /** Lists the selected collections of one `type`, by name. `hasImages`: MongoDB keeps their documents before and after each change. */
   async collections(
     client: MongoClient,
     type: 'collection' | 'view' | 'timeseries' = 'collection',
@@ -79,7 +79,7 @@ export class Capture {
         : [{ name: this.#target.db }];
     const found = [];
     for (const { name: db } of databases.filter(
-      ({ name }) => !ownDatabases.includes(name) && this.#passes(name, true),
+      ({ name }) => !systemDatabases.includes(name) && this.#passesFilters(name, true),
     )) {
       for await (const { name: coll, options } of client.db(db).listCollections({ type }, { nameOnly: false })) {
         const images = options?.['changeStreamPreAndPostImages'] as { readonly enabled?: boolean } | undefined;
@@ -90,14 +90,14 @@ export class Capture {
     return found.sort((one, other) => (nameOf(one) < nameOf(other) ? -1 : 1));
   }
 
-  /** A sentence for each view or time series that matches. */
+  /** A warning for each view or time series that the settings select, because it cannot be read. */
   async warnings(client: MongoClient): Promise<string[]> {
     const others = [...(await this.collections(client, 'view')), ...(await this.collections(client, 'timeseries'))];
     return others.map((ns) => `${nameOf(ns)} is a view or a time series, which has no change stream. It is not read.`);
   }
 
-  /** The server filters, so changes of other collections cost no transfer, and still advance the token (C7). */
-  watch(client: MongoClient, start: ChangeStreamOptions, splits = false): ChangeStream<Document, Change> {
+  /** Opens the change stream. The server applies the filters, so other changes are not transferred but still advance the resume token. */
+  watch(client: MongoClient, start: ChangeStreamOptions, splitsLargeEvents = false): ChangeStream<Document, Change> {
     const config = this.#config;
     const wanted = Object.entries(operations).filter(([, op]) => !config['skipped.operations'].includes(op));
     const conditions = this.#filters.map(({ regex, ofDatabase, includes }) => ({
@@ -115,23 +115,23 @@ export class Capture {
       operationType: { $in: [...wanted.map(([type]) => type), ...structuralChanges] },
       $expr: { $and: conditions },
     };
-    // A collection may be renamed into the captured ones, as `$out` does with its result.
-    const ends = { operationType: { $in: ['invalidate', 'rename'] } };
+    // These bypass the filters. `invalidate` ends the stream, and `rename` may give any collection a captured name, as `$out` does.
+    const unfilteredEvents = { operationType: { $in: ['invalidate', 'rename'] } };
     const pipeline = [
-      { $match: { $or: [match, ends] } },
+      { $match: { $or: [match, unfilteredEvents] } },
       changeProjection,
-      ...(splits ? [{ $changeStreamSplitLargeEvent: {} }] : []),
+      ...(splitsLargeEvents ? [{ $changeStreamSplitLargeEvent: {} }] : []),
     ];
-    const full = config['capture.mode.full.update.type'] === 'lookup' ? 'updateLookup' : 'required';
+    const fullDocumentMode = config['capture.mode.full.update.type'] === 'lookup' ? 'updateLookup' : 'required';
     const options = {
       ...{ ...start, batchSize: config['max.batch.size'], maxAwaitTimeMS: changeWaitMs, fieldsAsRaw: rawFields },
-      ...(config['capture.mode'].includes('update_full') && { fullDocument: full }),
+      ...(config['capture.mode'].includes('update_full') && { fullDocument: fullDocumentMode }),
       ...(config['capture.mode'].includes('pre_image') && { fullDocumentBeforeChange: 'whenAvailable' }),
     };
     return this.#open(client, pipeline, options);
   }
 
-  /** The times of all events of the target, whatever the filters say. It needs the same privileges as `watch`. */
+  /** Opens an unfiltered stream of only the events' times, to detect a restored server. It needs the same privileges as `watch`. */
   watchTimes(
     client: MongoClient,
     startAtOperationTime: Timestamp,
@@ -152,7 +152,7 @@ export class Capture {
       : client.db(db).collection(coll).watch<Document, Event>(pipeline, options);
   }
 
-  #passes(name: string, isDatabase: boolean): boolean {
+  #passesFilters(name: string, isDatabase: boolean): boolean {
     return this.#filters.every(
       ({ pattern, ofDatabase, includes }) => ofDatabase !== isDatabase || pattern.matcher(name).matches() === includes,
     );

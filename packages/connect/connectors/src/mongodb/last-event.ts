@@ -1,8 +1,8 @@
 /**
  * Notices a restored server, by searching for the last event that the source has published.
  *
- * The resume token is not enough. That of an idle stream is only a time, which a restored server accepts. That of a lost event is rejected
- * only when the next event arrives, and until then the server hands out tokens of an idle stream.
+ * Resuming does not reveal a restore. The token of an idle stream is only a time, which a restored server accepts. The token of a lost
+ * event is rejected only when the next event arrives, and until then the server hands out idle tokens.
  */
 import type { JsonObject, SourceContext } from '@ottla/connect';
 import type { Capture } from './capture.ts';
@@ -20,7 +20,7 @@ export type LastEvent = {
 /** The oplog starts after the event, or within its transaction: `ChangeStreamHistoryLost`, `ChangeStreamFatalError`, `IncompleteTransactionHistory`. */
 const expiredCodes: readonly unknown[] = [286, 280, 217];
 
-/** Null before the first event, and in offsets of 0.7.0. */
+/** The last event in a stored offset. Null before the first event, and in offsets of 0.7.0. */
 export function lastEventOf(stored: JsonObject): LastEvent | null {
   const { target, sec, ord } = (stored['last_event'] ?? {}) as JsonObject;
   return typeof target === 'string' && typeof sec === 'number' && typeof ord === 'number' ? { target, sec, ord } : null;
@@ -34,7 +34,7 @@ export async function isEventLost(
   // The stream of another target may not include the event.
   if (event === null || event.target !== capture.target) return false;
   const { msg } = await connection.client.db('admin').command({ hello: 1 });
-  // A healthy sharded cluster loses the events of a shard that is removed.
+  // `isdbgrid` means a sharded cluster. It also loses events when a shard is removed, so a missing event proves nothing.
   if (msg === 'isdbgrid') return false;
   const time = new connection.driver.Timestamp({ t: event.sec, i: event.ord });
   const stream = capture.watchTimes(connection.client, time);

@@ -1,6 +1,6 @@
 /**
  * The task of the sink. `put` resolves when a majority has the writes. Usually only the last write of each document is sent, in no order.
- * If the server refuses one, the writes of that document are repeated in order, and only the refused ones are rejected (C8).
+ * If the server refuses one, the writes of that document are repeated in order, and only the refused ones are rejected.
  */
 import { forEachParallel, isError, messageOf } from '@ottla/base';
 import {
@@ -90,7 +90,7 @@ class Batch {
     await this.#writeInOrder(writes.filter(({ key }) => ordered.has(key)));
   }
 
-  /** The server inserts several times faster than it upserts. Returns the other writes, and those that it has refused. */
+  /** Inserts the documents that are probably new, which is several times faster than an upsert. Returns the writes that remain. */
   async #insertNew(writes: readonly Write[]): Promise<Write[]> {
     const inserts = writes.flatMap((write) =>
       write.isNew === true && 'replaceOne' in write.operation

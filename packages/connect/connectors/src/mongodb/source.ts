@@ -2,8 +2,8 @@
  * The task of the source. The change stream begins before the snapshot, which reads chunks in the order of `_id`. A chunk is never older
  * than the changes before it, and all later changes follow it, so the last event of each document is its current state.
  *
- * Beside the position of the stream, each collection that is not fully copied has one. A third kind has the settings that chose the
- * collections: if they change, the added collections are copied. A collection that is created later is whole in the stream.
+ * It stores three kinds of position: the stream's, one for each collection that is not fully copied, and the filter settings. If those
+ * change, the added collections are copied. A collection that is created later needs no copy, because the stream has all its documents.
  */
 import {
   ConnectConfigError,
@@ -120,9 +120,9 @@ class MongoSource implements SourceTask {
   /** Set at the start, and when a cursor closes: the driver then resumes by itself, perhaps on a restored server. */
   #isRestoreCheckDue = true;
   #uncopied: Uncopied[] = [];
-  /** For the next batch. */
+  /** The snapshot and settings positions to store with the next batch. */
   #positions: SourcePosition[] = [];
-  /** On the monotonic clock. The stream is read first after a restart, because its position may be about to leave the oplog. */
+  /** When the snapshot must next pause for the stream (monotonic). 0 after a restart, because its position may soon leave the oplog. */
   #streamDueMs = 0;
   #positionDueMs = 0;
 
@@ -195,7 +195,7 @@ class MongoSource implements SourceTask {
     return this.#events.ofDocuments(ns, documents, this.#parts.context.clock.wallMs());
   }
 
-  /** It uses `min` and not `$gt`, which finds only ids of the same type. */
+  /** Reads the next chunk after `afterId`. It uses `min` and not `$gt`, which finds only ids of the same type. */
   async #find({ db, coll }: Namespace, afterId: string | null): Promise<{ documents: Uint8Array[]; isLast: boolean }> {
     const { connection, config } = this.#parts;
     const limit = config['max.batch.size'] + (afterId === null ? 0 : 1);
@@ -252,7 +252,7 @@ class MongoSource implements SourceTask {
       while (change.splitEvent !== undefined && change.splitEvent.fragment < change.splitEvent.of)
         change = { ...change, ...(await stream.next()) };
       last = change;
-      if (structuralChanges.includes(change.operationType)) this.#restructure(change);
+      if (structuralChanges.includes(change.operationType)) this.#handleDropOrRename(change);
       const published = this.#events.ofChange(change, context.clock.wallMs());
       if (published.length > 0)
         lastEvent = { target: capture.target, sec: change.clusterTime.t, ord: change.clusterTime.i };
@@ -278,8 +278,8 @@ class MongoSource implements SourceTask {
     return isLost;
   }
 
-  /** No event tells what becomes of the documents. */
-  #restructure({ operationType: operation, ns, to }: Change): void {
+  /** MongoDB sends no events for the affected documents. So this warns, and copies a collection that was renamed to a captured name. */
+  #handleDropOrRename({ operationType: operation, ns, to }: Change): void {
     const { capture, config, context } = this.#parts;
     if (capture.has(ns)) {
       context.logger.warn('mongodb.change.skipped', { operation, collection: nameOf(ns) });

@@ -12,14 +12,14 @@ export interface Write {
   readonly record: SinkRecord;
   /** Equal for equal ids. */
   readonly key: string;
-  /** An update needs the writes before it. The others make them pointless. */
+  /** An update depends on the earlier writes of its document. A replacement or deletion supersedes them. */
   readonly kind: 'replace' | 'delete' | 'update';
   readonly operation: AnyBulkWriteOperation;
   /** Whether the document of a replacement is probably missing. */
   readonly isNew?: boolean;
 }
 
-/** Debezium's value for a large column that PostgreSQL has not sent, because it is unchanged (C3). */
+/** Debezium's value for a large column that PostgreSQL has not sent, because it is unchanged. */
 const placeholder = '__debezium_unavailable_value';
 const placeholderBytes = Buffer.from(placeholder);
 
@@ -41,7 +41,7 @@ export class Writes {
     this.#strategy = /(\w+?)(?:Strategy)?$/.exec(config['document.id.strategy'])?.[1] ?? 'auto';
   }
 
-  /** Throws if the record is no document. */
+  /** The writes for one record. Throws if its value is not a document. */
   of(record: SinkRecord): Write[] {
     const { value = null, valueSchema, topic } = record;
     if (value === null)
@@ -111,7 +111,7 @@ export class Writes {
     return this.#keyId(record) ?? missing('the record has no key');
   }
 
-  /** A key with one field gives the value of that field. */
+  /** The document id from the record's key. By default, a key with one field gives the value of that field. */
   #keyId({ key, keySchema }: ConnectRecord): unknown {
     const isDocument = this.#strategy === 'FullKey' || this.#strategy === 'ProvidedInKey';
     const id =
@@ -144,7 +144,7 @@ export class Writes {
     return this.#update(record, id, { $set: new Map(known) }, true);
   }
 
-  /** Without a document, it deletes. */
+  /** Replaces the document with this id, or deletes it if `document` is undefined. */
   #write(record: SinkRecord, id: unknown, document?: Fields): Write {
     const [key, filter] = [this.#keyOf(id), this.#filterOf(id)];
     if (document === undefined) return { record, key, kind: 'delete', operation: { deleteOne: { filter } } };
@@ -164,7 +164,7 @@ export class Writes {
     return { _id: isPlain ? id : { $eq: id } };
   }
 
-  /** Throws for an id that no document can have. */
+  /** A string that is equal for equal ids. Throws for an id that no document can have. */
   #keyOf(id: unknown): string {
     const names = id instanceof Map ? [...(id as Fields).keys()] : [];
     if (Array.isArray(id) || names.some((name) => /^\$(?!(ref|id|db)$)/.test(name)))

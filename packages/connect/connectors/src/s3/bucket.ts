@@ -51,7 +51,7 @@ export class Bucket {
     });
   }
 
-  /** Returns false, and changes nothing, if the object exists. */
+  /** Creates an object with a conditional write. Returns false, and changes nothing, if it exists. */
   async create(key: string, body: Uint8Array, type: string, metadata: Record<string, string>): Promise<boolean> {
     const command = new PutObjectCommand({
       Bucket: this.#name,
@@ -87,7 +87,7 @@ export class Bucket {
     }
   }
 
-  /** Returns false if the store refuses. The sink itself deletes nothing. */
+  /** Deletes the test object of a check; the sink itself deletes nothing. Returns false if that fails. */
   delete(key: string): Promise<boolean> {
     const command = new DeleteObjectCommand({ Bucket: this.#name, Key: key });
     return this.#request((options) => this.#client.send(command, options)).then(

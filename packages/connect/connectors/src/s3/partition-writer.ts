@@ -43,9 +43,10 @@ export class PartitionWriter {
   readonly #store: Store;
   readonly #name: string;
   readonly #partition: number;
+  /** The topic's incarnation. A topic that is restored or created again has another one, and reuses offsets. */
   readonly #life: TopicLife | undefined;
-  /** The directory that is known to have no objects behind the written ones. */
-  #clearDirectory: string | undefined;
+  /** The directory that is known to have no objects after the last written one, so the next write needs no listing. */
+  #directoryWithoutLaterObjects: string | undefined;
 
   constructor(store: Store, { topic, partition }: TopicPartition, life: TopicLife | undefined) {
     this.#partition = partition;
@@ -61,7 +62,7 @@ export class PartitionWriter {
     const prefix = `${chunk.directory}/${this.#name}`;
     for (let first = chunk.entries[0]; first !== undefined; first = chunk.entries[0]) {
       const { before, after } =
-        this.#clearDirectory === chunk.directory ? {} : await this.#around(prefix, first.offset);
+        this.#directoryWithoutLaterObjects === chunk.directory ? {} : await this.#findNeighbours(prefix, first.offset);
       if (before !== undefined && (await this.#skipStored(chunk, before))) continue;
       const entries = chunk.entries.filter(({ offset }) => offset < (after?.startOffset ?? Infinity));
       const last = entries.at(-1) ?? first;
@@ -74,10 +75,10 @@ export class PartitionWriter {
         'last-timestamp': String(last.timestamp),
         ...(this.#life && { 'topic-life': this.#life.id }),
       };
-      this.#clearDirectory = undefined;
+      this.#directoryWithoutLaterObjects = undefined;
       if (await bucket.create(key, await format.encode(rows, chunk.schema), format.contentType, metadata)) {
         this.#drop(chunk, last.offset);
-        if (after === undefined) this.#clearDirectory = chunk.directory;
+        if (after === undefined) this.#directoryWithoutLaterObjects = chunk.directory;
       } else await this.#skipStored(chunk, { key, startOffset: first.offset });
     }
     this.chunks.shift();
@@ -110,7 +111,7 @@ export class PartitionWriter {
   }
 
   /** The last object that starts at or before `offset`, and the first one behind it. */
-  async #around(
+  async #findNeighbours(
     prefix: string,
     offset: number,
   ): Promise<Partial<Record<'before' | 'after', StoredObject | undefined>>> {

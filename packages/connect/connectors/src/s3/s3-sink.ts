@@ -22,8 +22,8 @@ export class S3SinkTask implements SinkTask {
   readonly #context: SinkContext;
   readonly #directoryOf: (record: SinkRecord) => string;
   readonly #writers = new Map<string, PartitionWriter>();
-  /** By topic, as of its assignment. */
-  readonly #lives = new Map<string, TopicLife | undefined>();
+  /** Each topic's incarnation at its assignment. It changes if the topic is restored or created again. */
+  readonly #incarnations = new Map<string, TopicLife | undefined>();
   #loggedBudget = 0;
 
   constructor(store: Store, config: Config, context: SinkContext) {
@@ -35,7 +35,7 @@ export class S3SinkTask implements SinkTask {
 
   async open(partitions: readonly TopicPartition[]): Promise<void> {
     for (const topic of new Set(partitions.map((one) => one.topic)))
-      this.#lives.set(topic, await this.#context.lifeOf?.(topic));
+      this.#incarnations.set(topic, await this.#context.lifeOf?.(topic));
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
@@ -49,11 +49,11 @@ export class S3SinkTask implements SinkTask {
       if (error !== undefined) await this.#context.reject(record, error);
       writer.nextOffset = record.origin.offset + 1;
     }
-    await this.#write(this.#largest());
+    await this.#write(this.#writersToFlushForBudget());
   }
 
   async flush(offsets: readonly PartitionOffset[], closing: boolean): Promise<PartitionOffset[]> {
-    await this.#write(closing ? new Set(this.#writers.values()) : this.#largest());
+    await this.#write(closing ? new Set(this.#writers.values()) : this.#writersToFlushForBudget());
     return offsets.map((end) => {
       const waiting = this.#writers.get(keyOf(end))?.chunks.find(({ entries }) => entries.length > 0)?.entries[0];
       return { ...end, offset: waiting?.offset ?? end.offset };
@@ -71,13 +71,13 @@ export class S3SinkTask implements SinkTask {
   #writerOf(partition: TopicPartition): PartitionWriter {
     let writer = this.#writers.get(keyOf(partition));
     if (writer === undefined) {
-      writer = new PartitionWriter(this.#store, partition, this.#lives.get(partition.topic));
+      writer = new PartitionWriter(this.#store, partition, this.#incarnations.get(partition.topic));
       this.#writers.set(keyOf(partition), writer);
     }
     return writer;
   }
 
-  /** Returns the reason if the record cannot be stored. */
+  /** Buffers the record. Returns an error if it cannot be stored. */
   #add(writer: PartitionWriter, record: SinkRecord): unknown {
     const { value, valueSchema: schema, timestamp = 0 } = record;
     if (value === null || value === undefined)
@@ -107,7 +107,7 @@ export class S3SinkTask implements SinkTask {
   }
 
   /** If the budget is exceeded, the largest partitions that free a quarter of it. */
-  #largest(): Set<PartitionWriter> {
+  #writersToFlushForBudget(): Set<PartitionWriter> {
     const writers = [...this.#writers.values()];
     const budget = Math.min(this.#config['buffer.bytes'], this.#context.bufferBytesMax?.() ?? Infinity);
     const chosen = new Set<PartitionWriter>();

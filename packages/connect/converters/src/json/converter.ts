@@ -72,7 +72,7 @@ export const jsonConverter: ConverterPlugin = defineConverter({
 
 const lenient: JsonOptions = { isNumeric: false, replacesNull: false };
 
-/** Null stays a tombstone, also if it has a schema (C9). */
+/** Null stays a tombstone, also if it has a schema. */
 function encoderOf(options: JsonOptions, hasEnvelope: boolean | undefined): Converter['encode'] {
   const writerFor = bySchema((schema: Schema): ((value: unknown) => Uint8Array | string) => {
     const [prefix, suffix] =

@@ -13,11 +13,11 @@ type Put = (value: unknown) => void;
 class Output {
   bytes = Buffer.alloc(0);
   view = new DataView(this.bytes.buffer, 0, 0);
-  /** Of the result that is being written. */
+  /** The range of the result that is being written, within the slab. */
   start = 0;
   end = 0;
 
-  /** The slab has three more bytes, because pieces are copied in words. */
+  /** Makes room for `length` bytes and three spare ones, because pieces are copied in 32-bit words. */
   reserve(length: number): void {
     if (this.end + length + 3 <= this.bytes.length) return;
     const used = this.end - this.start;
@@ -72,7 +72,7 @@ interface Member {
   readonly label: Piece;
   readonly put: Put;
   last: unknown;
-  /** The label and the last value, from the second time that it comes. Until then its length is 0. */
+  /** The cached bytes of the label and the last value, once that value has come twice in a row. Until then its length is 0. */
   readonly repeated: Piece;
 }
 
@@ -152,7 +152,7 @@ function putMember(member: Member, value: unknown): void {
     throw inField(member.name, thrown);
   }
   const length = output.end - output.start - before;
-  // An object may change.
+  // Objects are not cached, because they may be changed before the next call.
   member.last = typeof value === 'object' && value !== null ? noValue : value;
   repeated.length = isSame && length <= repeatedBytesMax ? length : 0;
   for (let at = 0; at < repeated.length; at += 4)

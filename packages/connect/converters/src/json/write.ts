@@ -162,5 +162,5 @@ function escaped(character: string): string {
 const base64: Write = (value) =>
   isBytes(value) ? `"${bufferOf(value).toString('base64')}"` : mismatch(value, 'bytes');
 
-/** `NaN` and `Infinity` are strings. */
+/** Quotes `NaN` and `Infinity`, which end in a letter. 57 is the code of "9". */
 const finiteOrQuoted = (text: string): string => (text.charCodeAt(text.length - 1) > 57 ? `"${text}"` : text);

@@ -49,7 +49,7 @@ export function registryConverter(format: Format, settings: RegistrySettings, co
   const registry = registryOf(settings, context);
   const part = context.isKey ? 'key' : 'value';
   const writingOf = bySchema((schema: Schema) => writing(format, schema, settings, registry));
-  /** For each schema, by topic. */
+  /** The serde that was chosen for each schema, by topic. */
   const chosen = bySchema((_: Schema) => new Map<string, Writing>());
   const subjects = new RecordSubjects(registry, context);
   const choose = async (topic: string, schema: Schema): Promise<Writing> => {
@@ -87,10 +87,12 @@ export function registryConverter(format: Format, settings: RegistrySettings, co
         asData(() => serde.serializeWith(convert(value), topic, { part, headers: [] }), value);
       const known = chosen(schema).get(topic);
       if (known !== undefined)
-        return known.serde.loadToSerialize(topic, part)?.then(() => encode(known), refused) ?? encode(known);
+        return (
+          known.serde.loadToSerialize(topic, part)?.then(() => encode(known), throwRegistryFailure) ?? encode(known)
+        );
       // A schema that the format cannot express is refused at once.
       writingOf(schema);
-      return choose(topic, schema).then(encode, refused);
+      return choose(topic, schema).then(encode, throwRegistryFailure);
     },
     decode: (_topic, bytes, headers) => {
       if (bytes === null) return { value: null };
@@ -99,7 +101,9 @@ export function registryConverter(format: Format, settings: RegistrySettings, co
       const id = frame.id ?? frame.guid ?? '';
       const use = (decode: Decode): SchemaAndValue => asData(() => decode(bytes, header));
       const known = decoders.get(id);
-      return known ? use(known) : decoderOf(registry, id).then((made) => use(remember(decoders, id, made)), refused);
+      return known
+        ? use(known)
+        : decoderOf(registry, id).then((made) => use(remember(decoders, id, made)), throwRegistryFailure);
     },
   };
 }
@@ -213,7 +217,7 @@ function ifMappable(map: () => Incoming): Incoming | undefined {
   }
 }
 
-/** `written` is the value that `work` encodes. */
+/** Turns a codec's error into a `DataError`. `written` is the value that `work` encodes, if any. */
 function asData<Result>(work: () => Result, written?: unknown): Result {
   try {
     return work();
@@ -235,8 +239,8 @@ function hasNonFinite(value: unknown): boolean {
 /** Confluent's codes for an unknown schema, an incompatible one and an invalid one. */
 const codesOfRecords: readonly unknown[] = [40403, 409, 40901, 42201];
 
-/** An outage or a wrong login must not send good records to the dead-letter topic. */
-function refused(cause: unknown): never {
+/** Classifies a failure as retriable, of the record, or of the config. An outage or a wrong login must not make dead letters. */
+function throwRegistryFailure(cause: unknown): never {
   if (cause instanceof ConnectConfigError) throw cause;
   const message = `schema registry: ${messageOf(cause)}`;
   if (cause instanceof schemas.ConnectionFailedError || (cause instanceof schemas.OttlaClientError && cause.retriable))

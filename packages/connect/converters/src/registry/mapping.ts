@@ -2,7 +2,7 @@
 import { getField, type Schema, type SchemaBase, setField } from '@ottla/connect';
 import { inField, isStruct, mismatch } from '../data.ts';
 
-/** Gets no null. */
+/** Converts a value between Connect's form and a codec's. It is never called with null; see `orNull`. */
 export type Convert = (value: unknown) => unknown;
 
 /** The schema in a format, and the conversion of Connect's values to those of its codec. */
@@ -79,7 +79,7 @@ export const identifierOf = (name: string): string => name.replace(/\W/g, '_').r
 
 export const fullNameOf = (name: string): string => name.split('.').map(identifierOf).join('.');
 
-/** Adds a number if `taken` has the name, and adds the result to it. `fold` makes names equal that must not meet. */
+/** Adds a number if `taken` has the name, and adds the result to it. Names that are equal after `fold` count as the same. */
 export function unusedName(name: string, taken: Set<string>, fold: (name: string) => string = String): string {
   let result = name;
   for (let number = 2; taken.has(fold(result)); number += 1) result = `${name}${number}`;

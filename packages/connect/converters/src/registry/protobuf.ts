@@ -1,6 +1,6 @@
 /**
  * Connect's schemas as Protobuf and back, with the types of Confluent's `ProtobufConverter`. The option `confluent.field_meta` keeps what
- * Protobuf cannot express. Lists and their items cannot be null or lists, so these are put into a box: a message with one field (C9).
+ * Protobuf cannot express. Lists and their items cannot be null or lists, so these are put into a box: a message with one field.
  */
 import { type DescField, type DescMessage, getOption, ScalarType } from '@bufbuild/protobuf';
 import {

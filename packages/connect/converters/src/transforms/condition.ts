@@ -45,7 +45,7 @@ export async function conditionOf(text: string): Promise<Condition> {
 }
 
 class Parser {
-  /** The next one is last. */
+  /** The remaining tokens, in reverse order. */
   readonly #tokens: string[];
 
   constructor(expression: string) {
@@ -53,15 +53,15 @@ class Parser {
   }
 
   async whole(): Promise<Condition> {
-    const condition = await this.#joined('||');
+    const condition = await this.#parseJoined('||');
     if (this.#tokens.length > 0) throw refusal(this.#tokens.pop());
     return condition;
   }
 
-  async #joined(sign: '||' | '&&'): Promise<Condition> {
+  async #parseJoined(sign: '||' | '&&'): Promise<Condition> {
     const parts: Condition[] = [];
-    do parts.push(await (sign === '||' ? this.#joined('&&') : this.#single()));
-    while (this.#takes(sign));
+    do parts.push(await (sign === '||' ? this.#parseJoined('&&') : this.#parseTerm()));
+    while (this.#accept(sign));
     const decisive = sign === '||';
     return (value) => {
       const results = parts.map((part) => part(value));
@@ -69,21 +69,21 @@ class Parser {
     };
   }
 
-  async #single(): Promise<Condition> {
-    if (this.#takes('!')) {
-      const inner = await this.#single();
+  async #parseTerm(): Promise<Condition> {
+    if (this.#accept('!')) {
+      const inner = await this.#parseTerm();
       return (value) => {
         const result = inner(value);
         return result === undefined ? undefined : !result;
       };
     }
-    if (!this.#takes('(')) return this.#test(this.#operand());
-    const inner = await this.#joined('||');
+    if (!this.#accept('(')) return this.#parseComparison(this.#operand());
+    const inner = await this.#parseJoined('||');
     this.#expect(')');
     return inner;
   }
 
-  async #test(left: Operand): Promise<Condition> {
+  async #parseComparison(left: Operand): Promise<Condition> {
     const operator = this.#tokens.at(-1) ?? ')';
     if ([')', '&&', '||'].includes(operator)) return (value) => left(value) !== null;
     this.#tokens.pop();
@@ -106,7 +106,7 @@ class Parser {
     }
     const holds = comparisons.get(operator);
     if (holds === undefined) throw refusal(operator);
-    if (this.#takes('null')) return (value) => holds(left(value) === null ? 0 : Number.NaN);
+    if (this.#accept('null')) return (value) => holds(left(value) === null ? 0 : Number.NaN);
     const right = this.#operand();
     return given((own, value) => {
       const other = right(value);
@@ -124,7 +124,7 @@ class Parser {
     const items: Operand[] = [];
     this.#expect('[');
     do items.push(this.#operand());
-    while (this.#takes(','));
+    while (this.#accept(','));
     this.#expect(']');
     return items;
   }
@@ -142,12 +142,12 @@ class Parser {
     return () => literal;
   }
 
-  #takes(token: string): boolean {
+  #accept(token: string): boolean {
     return this.#tokens.at(-1) === token && this.#tokens.pop() !== undefined;
   }
 
   #expect(token: string): void {
-    if (!this.#takes(token)) throw refusal(this.#tokens.pop());
+    if (!this.#accept(token)) throw refusal(this.#tokens.pop());
   }
 }
 
@@ -164,7 +164,7 @@ function pathOf(path: string): Operand {
     );
 }
 
-/** Beside a number, the text of a decimal counts as a number too. */
+/** Compares two values: -1, 0, 1, or NaN if they have no order. Compared with a number, the text of a decimal counts as a number. */
 function signOf(one: unknown, other: unknown): number {
   if (!isScalar(one) || (other !== null && !isScalar(other)))
     throw new DataError('filter.condition compares a struct, a list or bytes; name a field with a single value');

@@ -1,4 +1,4 @@
-/** What the transforms of a key or a value share. All of them let null pass unchanged, so tombstones survive (C9). */
+/** What the transforms of a key or a value share. All of them let null pass unchanged, so tombstones survive. */
 import { printable } from '@ottla/base';
 import {
   type ConfigOf,

@@ -6,6 +6,10 @@ export function textOfJson(bytes: Buffer): string {
   return bytes.length === 0 ? 'null' : valueOf(bytes.readUInt8(0), new Cursor(bytes, 1));
 }
 
+/**
+ * `type` is MySQL's code: 0 and 1 objects, 2 and 3 arrays (small, large), 4 a literal, 5 to 10 integers of 16, 32 and 64 bits (signed,
+ * unsigned), 11 a double, 12 a string, and 15 a value of another SQL type.
+ */
 function valueOf(type: number, cursor: Cursor): string {
   const { bytes, at } = cursor;
   if (type <= 3) return containerOf(cursor, type <= 1, type % 2 === 0 ? 2 : 4);
@@ -25,15 +29,15 @@ function valueOf(type: number, cursor: Cursor): string {
     case 11:
       return doubleOf(bytes.readDoubleLE(at));
     case 12:
-      return JSON.stringify(sized(cursor).toString());
+      return JSON.stringify(readLengthPrefixed(cursor).toString());
     case 15:
-      return opaqueOf(cursor.number(1), sized(cursor));
+      return opaqueOf(cursor.number(1), readLengthPrefixed(cursor));
     default:
       throw new RangeError(`A JSON value has the unknown type ${type}.`);
   }
 }
 
-/** The count and the size, an entry for each key, and one for each value. An entry has a small value, or its offset. */
+/** Reads an object or array: its count, its size, an entry for each key, and one for each value (inline if small, else an offset). */
 function containerOf(cursor: Cursor, isObject: boolean, width: number): string {
   const { bytes, at: start } = cursor;
   const length = cursor.number(width);
@@ -53,7 +57,7 @@ function containerOf(cursor: Cursor, isObject: boolean, width: number): string {
   return isObject ? `{${items.join(', ')}}` : `[${items.join(', ')}]`;
 }
 
-function sized(cursor: Cursor): Buffer {
+function readLengthPrefixed(cursor: Cursor): Buffer {
   let length = 0;
   for (let factor = 1, byte = 0x80; byte >= 0x80; factor *= 128) {
     byte = cursor.number(1);
@@ -62,7 +66,7 @@ function sized(cursor: Cursor): Buffer {
   return cursor.take(length);
 }
 
-/** A value of an SQL type that JSON lacks. `type` is the code of that type. */
+/** A value of an SQL type that JSON lacks. `type` is its code: 246 DECIMAL, 7 TIMESTAMP, 10 DATE, 11 TIME or 12 DATETIME. */
 function opaqueOf(type: number, bytes: Buffer): string {
   if (type === 246) return readDecimal(new Cursor(bytes, 2), bytes.readUInt8(0), bytes.readUInt8(1));
   if (![7, 10, 11, 12].includes(type))

@@ -13,7 +13,7 @@ import { type FileEntry, LogEvents } from './log-events.ts';
 export interface BinlogStart {
   /** A position in this server's log, or the transactions that were read from another server. */
   readonly from: { readonly file: string; readonly pos: number } | Gtids;
-  /** For the second reading of the first transaction. */
+  /** Set if the first transaction was too large to hold and is read again: its entries that were rolled back. */
   readonly undone: Undone | undefined;
   readonly serverId: number;
   readonly rowsMax: number;
@@ -61,7 +61,7 @@ export function fileIdOf({ file, createdMs }: FileEntry): string {
   return `${file}@${createdMs / 1_000}`;
 }
 
-/** No statement shows when a file was created. */
+/** Gets a file's id by reading its first event, at position 4. No SQL statement shows when a file was created. */
 export async function readFileId(database: MySql, file: string, context: PluginContext): Promise<string> {
   // A reader with the id 0 displaces no other, and the server does not keep it waiting at the end of the log.
   const start = { from: { file, pos: 4 }, undone: undefined, serverId: 0, rowsMax: 1, isCaptured: () => false };

@@ -9,7 +9,7 @@ import { Shapes } from './shapes.ts';
 import type { Meaning } from './statements.ts';
 
 export class MySqlCatalog implements Catalog {
-  /** For `check`. A source that follows the log replaces it with a second connection. */
+  /** The connection that `check` uses. A source that follows the log replaces it with a second one. */
   database: MySql;
   readonly shapes: Shapes;
   readonly #main: MySql;
@@ -17,11 +17,11 @@ export class MySqlCatalog implements Catalog {
   readonly #options: CheckOptions;
   /** In lower case, the names under which rows have appeared without events since the last `joinedTables`. */
   readonly #newNames = new Set<string>();
-  /** The user may see further tables. */
+  /** Set after a `GRANT`, which may let the user see more tables. */
   #hasNewRights = false;
-  #statements = 0;
-  /** `#statements` at the start of the last complete check. */
-  #checked = -1;
+  #statementCount = 0;
+  /** `#statementCount` at the start of the last complete check; -1 before the first. */
+  #statementsAtLastCheck = -1;
 
   constructor(database: MySql, options: CheckOptions) {
     this.database = database;
@@ -36,17 +36,17 @@ export class MySqlCatalog implements Catalog {
   }
 
   sawStatement({ renamed = [], changed = [], bringsRows = false, grants = false, isUnlogged = false }: Meaning): void {
-    this.#statements++;
+    this.#statementCount++;
     this.#hasNewRights ||= grants;
     for (const { name } of bringsRows ? changed : renamed) this.#newNames.add(name.toLowerCase());
     for (const table of isUnlogged ? [] : changed) this.shapes.touch(table);
   }
 
   async check(): Promise<Refusal[] | undefined> {
-    const statements = this.#statements;
-    if (statements === this.#checked) return undefined;
+    const statements = this.#statementCount;
+    if (statements === this.#statementsAtLastCheck) return undefined;
     const findings = await checkServer(this.database, this.#options);
-    this.#checked = statements;
+    this.#statementsAtLastCheck = statements;
     return findings;
   }
 

@@ -19,18 +19,18 @@ export class Commits {
   #bytes = 0;
   /** Set during the second reading of a transaction. */
   #undoneAtFirstRead: Undone | undefined;
-  #isOver = false;
+  #mustReadAgain = false;
 
-  constructor(known?: Undone) {
-    this.#undoneAtFirstRead = known;
+  constructor(undoneAtFirstRead?: Undone) {
+    this.#undoneAtFirstRead = undoneAtFirstRead;
   }
 
-  /** The entries that may be published now. */
+  /** Takes the next entry of the log, and returns those that may be published now. */
   add(entry: BinlogEntry): Committed[] {
-    if (this.#isOver) return [];
+    if (this.#mustReadAgain) return [];
     if (entry.kind === 'boundary' || entry.kind === 'file') return this.#end(entry);
     // A statement outside a transaction has no event behind it that would release it.
-    if (this.#count === 0 && isAlone(entry)) return [entry];
+    if (this.#count === 0 && canStandAlone(entry)) return [entry];
     const index = this.#count++;
     if (this.#undoneAtFirstRead !== undefined) return [unlessUndone(entry, index, this.#undoneAtFirstRead)];
     if (entry.kind === 'statement') {
@@ -48,8 +48,8 @@ export class Commits {
     // A crash of the server can leave the rows of a transaction in the log without its end.
     const isEnded = boundary.kind === 'boundary' && boundary.isEnd === true;
     const undone: Undone = isEnded ? this.#undone : [[0, this.#count]];
-    this.#isOver = this.#bytes > heldTransactionBytesMax;
-    if (this.#isOver) return [{ kind: 'again', undone }];
+    this.#mustReadAgain = this.#bytes > heldTransactionBytesMax;
+    if (this.#mustReadAgain) return [{ kind: 'again', undone }];
     const entries = this.#held.map((entry, index) => unlessUndone(entry, index, undone));
     if (this.#count > 0) this.#undoneAtFirstRead = undefined;
     [this.#held, this.#undone, this.#count, this.#bytes] = [[], [], 0, 0];
@@ -62,6 +62,6 @@ function unlessUndone(entry: BinlogEntry, index: number, undone: Undone): Binlog
   return entry.kind === 'rows' && undone.some(([start, end]) => index >= start && index < end) ? skipped(entry) : entry;
 }
 
-function isAlone(entry: BinlogEntry): boolean {
+function canStandAlone(entry: BinlogEntry): boolean {
   return entry.kind === 'incident' || (entry.kind === 'statement' && !/^(BEGIN$|SAVEPOINT |ROLLBACK)/.test(entry.text));
 }

@@ -1,10 +1,10 @@
-/** Whether a server has everything that the source has published, so that it can continue there. Each function throws if not. */
+/** Checks that a server has every change that the source has published, so that it can resume there. The checks throw if not. */
 import { ConnectConfigError, type JsonObject, type PluginContext } from '@ottla/connect';
 import { LostHistory, startOver } from '../source/change-log.ts';
 import { readFileId } from './binlog.ts';
 import type { MySql } from './database.ts';
 
-/** For an offset of this server. Resolves with the id of its file. */
+/** Checks that this server's log still has a stored position. Resolves with the id of its file. */
 export async function requirePosition(database: MySql, offset: JsonObject, context: PluginContext): Promise<string> {
   const { file, pos, changes = 0, file_id: storedId } = offset;
   const [, size] = (await database.query('show binary logs')).find(([name]) => name === file) ?? [];
@@ -24,7 +24,7 @@ export async function requirePosition(database: MySql, offset: JsonObject, conte
   return fileId;
 }
 
-/** For the end of this server's log at the time when rows were last copied. */
+/** Checks that the log still has `end`, the position at which it ended when rows were last copied. */
 export async function requireCopied(database: MySql, end: JsonObject, context: PluginContext): Promise<void> {
   await requirePosition(database, end, context).catch((cause: unknown) => {
     if (!(cause instanceof LostHistory)) throw cause;
@@ -35,7 +35,7 @@ export async function requireCopied(database: MySql, end: JsonObject, context: P
   });
 }
 
-/** For an offset of another server. `gtid` is that of a transaction which is partly published. */
+/** Checks that this server has the transactions of an offset from another server. `gtid` is the partly published one. */
 export async function requireTransactions(database: MySql, { gtids, gtid }: JsonObject): Promise<void> {
   if (typeof gtids !== 'string')
     throw new LostHistory(`The offsets are those of a server with another server_id, and have no GTIDs. ${startOver}`);
@@ -50,14 +50,14 @@ export async function requireTransactions(database: MySql, { gtids, gtid }: Json
     );
 }
 
-/** MySQL itself compares only the transactions of which it is the origin. */
+/** Whether MySQL has executed these GTIDs. The server's own check covers only the transactions that originated on it. */
 async function hasExecuted(database: MySql, published: readonly string[]): Promise<boolean> {
   return (
     Number((await database.query('select gtid_subset(?, @@global.gtid_executed)', [published.join()]))[0]?.[0]) === 1
   );
 }
 
-/** MariaDB knows the last number of each domain and server. Of a domain that was unused since its log began, it knows where it replicates. */
+/** Whether MariaDB has these GTIDs (DOMAIN-SERVER-NUMBER). If its log has none of a domain, its replication position counts instead. */
 async function hasLogged(database: MySql, published: readonly string[]): Promise<boolean> {
   const [states = []] = await database.query('select @@gtid_binlog_state, @@gtid_slave_pos');
   const [logged = [], applied = []] = states.map((state) =>

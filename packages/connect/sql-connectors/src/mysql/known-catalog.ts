@@ -1,4 +1,4 @@
-/** The kinds of tables that the source is tested with; `columnType` has the types. Whatever else the catalog has among the captured tables is reported. */
+/** Reports captured tables and columns that the source cannot read fully, or is not tested with. `columnType` lists the known types. */
 import { type CatalogTable, columnsNamed, fullName } from '../database.ts';
 import { verifyAdvice } from '../source/change-log.ts';
 import type { Filter } from '../source/filter.ts';
@@ -9,7 +9,7 @@ import { MySqlAccess } from './table-access.ts';
 const knownEngines = ['InnoDB', 'MyISAM', 'Aria'];
 const tablesQuery = 'select table_schema, table_name, table_type, engine from information_schema.tables order by 1, 2';
 
-/** Unless the source `follows` the log, only a snapshot's limits count. */
+/** Returns the errors and warnings. If `follows` is false, the source only takes a snapshot, so problems of the log are left out. */
 export async function unknownInCatalog(database: MySql, filter: Filter, follows: boolean): Promise<Refusal[]> {
   const warnings: string[] = [];
   const refusals: Refusal[] = [];

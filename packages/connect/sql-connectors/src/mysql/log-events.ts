@@ -64,9 +64,9 @@ const skippers = new WeakMap<LoggedTable, readonly Read[]>();
 
 export class LogEvents {
   readonly #options: EventOptions;
-  /** Those of the current transaction, by their ids. */
+  /** The tables of the current transaction, by their ids. */
   readonly #tables = new Map<number, LoggedTable>();
-  /** By the bytes of their events, so that a table is the same object while it keeps its columns. */
+  /** Parsed tables by the bytes of their TABLE_MAP events, so that a table is the same object while it keeps its columns. */
   readonly #tableCache = new Map<string, LoggedTable>();
   #checksumBytes: number;
   /** Set from a rotation until the description of its file. The server also sends both when a reader starts in the middle of a file. */
@@ -79,7 +79,11 @@ export class LogEvents {
     this.#checksumBytes = options.hasChecksums ? 4 : 0;
   }
 
-  /** The memory of `event` may be reused after the call. */
+  /**
+   * Decodes one event. Its memory may be reused after the call. The type codes: 2 QUERY, 4 ROTATE, 15 FORMAT_DESCRIPTION, 16 XID,
+   * 18 EXECUTE_LOAD_QUERY, 19 TABLE_MAP, 26 INCIDENT, 33 GTID, 34 ANONYMOUS_GTID, 38 XA_PREPARE, 40 TRANSACTION_PAYLOAD and
+   * 42 GTID_TAGGED. MariaDB has 160 to 171, with 162 GTID and 165 QUERY_COMPRESSED.
+   */
   entriesOf(event: Buffer): BinlogEntry[] {
     const [type, timeMs, end] = [event.readUInt8(4), event.readUInt32LE(0) * 1_000, event.readUInt32LE(13)];
     // Events that the server makes up have no end.
@@ -146,7 +150,7 @@ export class LogEvents {
     this.#tables.set(id, table);
   }
 
-  /** A table that is not captured must not stop the source, whatever its columns are. */
+  /** Parses a table map. An error is ignored if the table is not captured, because such a table must not stop the source. */
   #tableOf(bytes: Buffer): LoggedTable {
     const [schema = '', name = ''] = [0, bytes.readUInt8(0) + 2].map((at) =>
       bytes.toString('utf8', at + 1, at + 1 + bytes.readUInt8(at)),
@@ -178,7 +182,7 @@ export class LogEvents {
   }
 }
 
-/** A position counts the rows of all tables, so that it stays valid when the patterns change. */
+/** Counts rows that are not published. A position counts the rows of all tables, so that it stays valid when the filters change. */
 export function skipped({ op, table, images, absent }: RowsEntry): BinlogEntry {
   try {
     const readers = skippers.get(table) ?? table.columns.map(skipperOf);
@@ -186,7 +190,7 @@ export function skipped({ op, table, images, absent }: RowsEntry): BinlogEntry {
     const count = readers.length === 0 ? 1 : readImages(images, readers, absent).length;
     return { kind: 'skipped', rows: op === 'u' ? count >> 1 : count };
   } catch {
-    // Any number serves that is the same at each reading.
+    // The rows cannot be counted. Any number will do, as long as each reading gets the same one.
     return { kind: 'skipped', rows: 1 };
   }
 }
@@ -224,7 +228,7 @@ function isLenient(variables: Buffer): boolean {
   return variables[at] === 1 && (variables.readUInt32LE(at + 1) & (0b11 << 21)) === 0;
 }
 
-/** Empty for a transaction without an id, or with a tag. */
+/** The GTID in a MariaDB (162) or MySQL (33) event. Empty for an anonymous or tagged transaction. */
 function gtidOf(type: number, body: Cursor, serverId: number): string {
   if (type === 162) {
     const sequence = body.long();
@@ -235,6 +239,7 @@ function gtidOf(type: number, body: Cursor, serverId: number): string {
   return `${uuid.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')}:${body.long()}`;
 }
 
+/** The error for a change that was logged under a wrong server setting. */
 export function written(table: TableName, state: string): Error {
   return new ConnectConfigError(`A change of ${fullName(table)} was logged while ${state}. Set it so. ${startOver}`);
 }

@@ -30,8 +30,9 @@ interface LogOptions {
   readonly acceptsCascades: boolean;
 }
 
-/** `at` has the number of the file above these bits, and above the next ones how often the server has changed. */
+/** A position's `at` packs three numbers: bits 0-39 the byte in the file, 40-79 the file's number, and above that the server changes. */
 const [fileShift, moveShift] = [40n, 80n];
+/** The `server_id` of an offset that is stored during a change of server. It matches no server. */
 const noServer = -1;
 const cannotMove =
   'A transaction has a tagged GTID or none. The source cannot continue on another server without a new snapshot.';
@@ -55,7 +56,7 @@ export class MySqlLog implements ChangeLog {
   /** The position of the last change that `read` has returned. */
   #lastChangeAt = -1n;
   /** The name of the files without their number. */
-  #stem = '';
+  #fileNameStem = '';
   /** The id of the file that `position` is in. Unset if the source does not follow the log. */
   #fileId: string | undefined;
   /**
@@ -64,14 +65,14 @@ export class MySqlLog implements ChangeLog {
    */
   #copied: { readonly at: bigint; readonly offset: JsonObject } | undefined;
   /** The server's own id. Files and positions mean nothing on another server. */
-  #origin = 0;
+  #originServerId = 0;
   #uuid = '';
-  #moves = 0n;
+  #serverChanges = 0n;
   /** The transactions before `position.at`, if the server has ids for them. */
   #gtids: Gtids | undefined;
   /** The offset on another server. It stays the stored one until this server has sent a transaction. */
-  #moved: JsonObject | undefined;
-  #isNew = true;
+  #formerServerOffset: JsonObject | undefined;
+  #mayMoveStart = true;
   #transaction: { at: bigint; changes: number; gtid: string | null } = { at: 0n, changes: 0, gtid: null };
   #partialGtid: string | null = null;
 
@@ -96,7 +97,7 @@ export class MySqlLog implements ChangeLog {
       const [[id, uuid] = []] = await database.query(
         `select @@server_id, ${database.isMariaDb ? "''" : '@@server_uuid'}`,
       );
-      [this.#origin, this.#uuid] = [Number(id), String(uuid)];
+      [this.#originServerId, this.#uuid] = [Number(id), String(uuid)];
       if (offset === undefined) {
         const { at, executed } = await this.#end();
         await this.#startAt({ at, changes: 0 }, executed);
@@ -132,7 +133,7 @@ export class MySqlLog implements ChangeLog {
       if (!this.#options.follows) return { at: 0n };
       if (locker !== undefined) {
         const { at, executed } = await this.#end();
-        if (this.#isNew) await this.#startAt({ at, changes: 0 }, executed);
+        if (this.#mayMoveStart) await this.#startAt({ at, changes: 0 }, executed);
         return { at };
       }
       const status = new Map(
@@ -143,7 +144,7 @@ export class MySqlLog implements ChangeLog {
       );
       const at = this.#atOf(String(status.get('binlog_snapshot_file')), Number(status.get('binlog_snapshot_position')));
       // The end of the log may be ahead of a later snapshot, by transactions that were logged and not yet visible.
-      if (at < this.position.at && this.#isNew) await this.#startAt({ at, changes: 0 }, undefined);
+      if (at < this.position.at && this.#mayMoveStart) await this.#startAt({ at, changes: 0 }, undefined);
       return { at };
     } finally {
       await locker?.close();
@@ -176,7 +177,7 @@ export class MySqlLog implements ChangeLog {
   }
 
   async read(waits: boolean): Promise<Change[]> {
-    this.#isNew = false;
+    this.#mayMoveStart = false;
     this.#binlog ??= await this.#open(undefined);
     if (this.#waiting.length === 0 && (waits || !this.#binlog.inbox.isEmpty))
       this.#waiting = (await this.#binlog.inbox.take()).reverse();
@@ -194,11 +195,14 @@ export class MySqlLog implements ChangeLog {
           break;
         case 'file':
           this.#fileId = fileIdOf(entry);
-          this.#reach(this.#atOf(entry.file, entry.position), undefined);
+          this.#advanceToBoundary(this.#atOf(entry.file, entry.position), undefined);
           break;
         case 'boundary':
           if (entry.gtid === '') this.#forgetGtids();
-          this.#reach(((this.#transaction.at >> fileShift) << fileShift) + BigInt(entry.position), entry.gtid);
+          this.#advanceToBoundary(
+            ((this.#transaction.at >> fileShift) << fileShift) + BigInt(entry.position),
+            entry.gtid,
+          );
           break;
         case 'statement':
           await this.#addStatement(entry, changes);
@@ -216,10 +220,10 @@ export class MySqlLog implements ChangeLog {
   }
 
   offsetOf({ at, changes }: LogPosition): JsonObject {
-    const offset = this.#moved ?? {
-      ...{ ...this.#filePositionOf(at), changes, server_id: this.#origin },
+    const offset = this.#formerServerOffset ?? {
+      ...{ ...this.#filePositionOf(at), changes, server_id: this.#originServerId },
       ...(this.#fileId !== undefined && { file_id: this.#fileId }),
-      ...(this.#moves > 0n && { moves: Number(this.#moves) }),
+      ...(this.#serverChanges > 0n && { moves: Number(this.#serverChanges) }),
       ...(this.#gtids !== undefined && { gtids: this.#gtids.toString() }),
       ...(changes > 0 && this.#partialGtid !== null && { gtid: this.#partialGtid }),
     };
@@ -233,25 +237,25 @@ export class MySqlLog implements ChangeLog {
   }
 
   async #continueAt(offset: JsonObject): Promise<void> {
-    const { file, pos, changes = 0, server_id: origin = this.#origin, moves = 0, gtids, gtid } = offset;
+    const { file, pos, changes = 0, server_id: origin = this.#originServerId, moves = 0, gtids, gtid } = offset;
     const executed = typeof gtids === 'string' ? gtids : undefined;
-    if (origin === this.#origin) this.#fileId = await requirePosition(this.database, offset, this.#context);
+    if (origin === this.#originServerId) this.#fileId = await requirePosition(this.database, offset, this.#context);
     else await requireTransactions(this.database, offset);
-    const copied = await this.#checkedCopy(offset, origin === this.#origin);
-    this.#isNew = false;
-    this.#moves = BigInt(Number(moves) + (origin === this.#origin ? 0 : 1));
+    const copied = await this.#checkedCopy(offset, origin === this.#originServerId);
+    this.#mayMoveStart = false;
+    this.#serverChanges = BigInt(Number(moves) + (origin === this.#originServerId ? 0 : 1));
     this.#copied = copied && { at: this.#atOfOffset(copied), offset: copied };
     this.#partialGtid = typeof gtid === 'string' ? gtid : null;
-    if (origin === this.#origin)
+    if (origin === this.#originServerId)
       return this.#startAt({ at: this.#atOf(file as string, Number(pos)), changes: Number(changes) }, executed);
     // Positions on this server may be stored before a transaction of it is, so the next start must count as a further move.
-    this.#moved = { ...offset, moves: Number(this.#moves), server_id: noServer };
+    this.#formerServerOffset = { ...offset, moves: Number(this.#serverChanges), server_id: noServer };
     this.#gtids = new Gtids(executed ?? '');
     this.formerAt =
       origin === noServer
         ? BigInt(Number(moves)) << moveShift
         : this.#atOf(file as string, Number(pos)) - (1n << moveShift);
-    this.position = { at: this.#moves << moveShift, changes: 0 };
+    this.position = { at: this.#serverChanges << moveShift, changes: 0 };
   }
 
   /** Throws if the server lacks copied rows. Returns `copied_at` if it is still ahead in the log of this server. */
@@ -296,7 +300,7 @@ export class MySqlLog implements ChangeLog {
 
   #open(undone: Undone | undefined): Promise<Binlog> {
     const { serverId, rowsMax } = this.#options;
-    const from = (this.#moved && this.#gtids) ?? this.#filePositionOf(this.position.at);
+    const from = (this.#formerServerOffset && this.#gtids) ?? this.#filePositionOf(this.position.at);
     return openBinlog(this.database, { from, undone, serverId, rowsMax, isCaptured: this.#isCaptured }, this.#context);
   }
 
@@ -328,19 +332,19 @@ export class MySqlLog implements ChangeLog {
     changes.push({ op: 't', table, before: undefined, after: undefined, at, source });
   }
 
-  /** Another server would send this transaction again, without the later ones. */
+  /** Stops tracking GTIDs after a transaction without a usable one. Another server would send it again, without the later ones. */
   #forgetGtids(): void {
     if (this.#gtids !== undefined) warn(this.#context, cannotMove);
     this.#gtids = undefined;
   }
 
-  #reach(at: bigint, gtid: string | undefined): void {
+  #advanceToBoundary(at: bigint, gtid: string | undefined): void {
     const ended = this.#transaction;
     this.#transaction = { at, changes: 0, gtid: gtid || null };
-    if (this.#moved !== undefined) {
+    if (this.#formerServerOffset !== undefined) {
       if (gtid === undefined) return;
-      this.position = { at, changes: gtid === this.#partialGtid ? Number(this.#moved['changes']) : 0 };
-      this.#moved = undefined;
+      this.position = { at, changes: gtid === this.#partialGtid ? Number(this.#formerServerOffset['changes']) : 0 };
+      this.#formerServerOffset = undefined;
     } else if (at > this.position.at) {
       // MySQL numbers its own transactions in the order of its log. The first set may have lacked some that were logged and not yet committed.
       if (ended.gtid !== null)
@@ -349,7 +353,7 @@ export class MySqlLog implements ChangeLog {
     }
   }
 
-  /** A restart reads its transaction from the start, and skips as many changes as the position has. */
+  /** Adds the rows as changes. A restart reads the transaction from its start, so the first `position.changes` are skipped. */
   async #addRows(entry: RowsEntry, changes: Change[]): Promise<void> {
     const { table, rows, lacking } = await this.#tables.decode(entry);
     const transaction = this.#transaction;
@@ -385,7 +389,7 @@ export class MySqlLog implements ChangeLog {
 
   #sourceOf({ schema, name }: TableName, at: bigint, timeMs: number, isSnapshot: boolean): Struct {
     const common = commonSource(this.connector, this.#options.server, schema, BigInt(timeMs) * 1_000n, isSnapshot);
-    const origin = { server_id: this.#origin, gtid: this.#transaction.gtid, ...this.#filePositionOf(at) };
+    const origin = { server_id: this.#originServerId, gtid: this.#transaction.gtid, ...this.#filePositionOf(at) };
     return { ...common, table: name, ...origin, row: 0, thread: null, query: null };
   }
 
@@ -395,13 +399,13 @@ export class MySqlLog implements ChangeLog {
 
   #atOf(file: string, position: number): bigint {
     const dot = file.lastIndexOf('.');
-    this.#stem = file.slice(0, dot);
-    return (this.#moves << moveShift) + (BigInt(file.slice(dot + 1)) << fileShift) + BigInt(position);
+    this.#fileNameStem = file.slice(0, dot);
+    return (this.#serverChanges << moveShift) + (BigInt(file.slice(dot + 1)) << fileShift) + BigInt(position);
   }
 
   #filePositionOf(at: bigint): { readonly file: string; readonly pos: number } {
     return {
-      file: `${this.#stem}.${String(BigInt.asUintN(Number(moveShift), at) >> fileShift).padStart(6, '0')}`,
+      file: `${this.#fileNameStem}.${String(BigInt.asUintN(Number(moveShift), at) >> fileShift).padStart(6, '0')}`,
       pos: Number(BigInt.asUintN(Number(fileShift), at)),
     };
   }

@@ -6,10 +6,10 @@ import { Cursor } from './cursor.ts';
 import * as packed from './packed-values.ts';
 import { binaryCollation, codes, type LoggedColumn } from './table-map.ts';
 
-/** Reads one value that is not null. */
 /** The ascending indexes of the columns that images lack. An update has one list for its old rows and one for its new ones. */
 export type Absent = readonly (readonly number[])[];
 
+/** Reads one value that is not null. */
 export type Read = (cursor: Cursor) => Raw;
 
 /** How the bytes of a column become text. */

@@ -7,7 +7,7 @@ import type { Refusal } from '../source/refusals.ts';
 import type { MySql } from './database.ts';
 import { unknownInCatalog } from './known-catalog.ts';
 
-/** A server that lacks one of the last two does not have that feature. */
+/** The required server variables. A server may lack the last two, which is fine, because it then lacks those features. */
 const needed = {
   log_bin: 'ON',
   binlog_format: 'ROW',
@@ -19,12 +19,12 @@ const needed = {
 
 export interface CheckOptions {
   readonly filter: Filter;
-  /** Unless the source follows the log, only the columns count. */
+  /** False if the source only takes a snapshot. The binary log is not checked then. */
   readonly follows: boolean;
   readonly acceptsCascades: boolean;
 }
 
-/** Changes nothing. */
+/** Checks the server and the captured tables, without changing anything. */
 export async function checkServer(
   database: MySql,
   { filter, follows, acceptsCascades }: CheckOptions,
@@ -100,7 +100,7 @@ async function unlogged(database: MySql, tables: readonly TableName[]): Promise<
     return `The server does not log the changes of the database ${schema}. Start it without ${option}.`;
   });
   const [[relays] = []] = await database.query('select @@log_slave_updates');
-  // Many users may not ask this.
+  // `show replica status` needs a privilege that many users lack, so its error is ignored.
   if (!/^(1|ON)$/.test(String(relays)) && (await database.query('show replica status').catch(() => [])).length > 0)
     messages.push(
       'The server is a replica and does not log the changes of its primary. Start it with --log-slave-updates.',
@@ -108,7 +108,7 @@ async function unlogged(database: MySql, tables: readonly TableName[]): Promise<
   return messages;
 }
 
-/** InnoDB performs the actions of foreign keys below the log. MySQL 9.6 performs them above it, unless this variable is on. */
+/** Reports cascading foreign keys, whose changes InnoDB does not log. MySQL 9.6 logs them if `innodb_native_foreign_keys` is OFF. */
 async function cascades(database: MySql, tables: readonly TableName[], areAccepted: boolean): Promise<Refusal[]> {
   const [[, isNative] = []] = await database.query("show global variables like 'innodb_native_foreign_keys'");
   const findings: Refusal[] = [];

@@ -1,4 +1,7 @@
-/** A statement does not say what a column was before. So the source keeps the types and the key of each table, and compares them with the catalog. */
+/**
+ * Detects migrations that change existing rows. An `ALTER TABLE` does not tell what a column was before, so the source stores each
+ * table's shape: its column types and its key. A review compares that shape with the catalog.
+ */
 import type { JsonObject } from '@ottla/connect';
 import { nameKeyOf, type Table, type TableName } from '../database.ts';
 import type { Review } from '../source/change-log.ts';
@@ -33,7 +36,7 @@ export class Shapes {
     return this.#altered.size > 0;
   }
 
-  /** Returns whether these are the first rows of a table that no review has had. */
+  /** Notes that the log has rows of this table. Returns true the first time, if the table was never reviewed. */
   saw(table: Table): boolean {
     const key = nameKeyOf(table);
     if (!this.#logged.has(key)) {
@@ -46,7 +49,7 @@ export class Shapes {
     return true;
   }
 
-  /** For a change that is read after its table or column was renamed. Its `uuid` key would otherwise become bytes, and so another key. */
+  /** The remembered type of a column that is logged as bytes. Without it, a `uuid` key read after a rename would become another key. */
   unloggedTypeOf(table: TableName, column: string): string | undefined {
     return this.#unloggedTypes.get(columnKeyOf(table, column));
   }

@@ -1,12 +1,14 @@
-/** Reads tables beside the binary log. */
+/** Queries MySQL tables while the source follows the binary log, without waiting for locks. */
 import { bytesOf, fullName, quoteTable, type Raw, type TableName } from '../database.ts';
 import { tableLockMsMax } from '../limits.ts';
 import type { TableAccess } from '../source/change-log.ts';
 import type { MySql } from './database.ts';
 
+/** MySQL's error numbers for a lock timeout, a deadlock, a query timeout and a failed NOWAIT. */
 const locked = [1205, 1213, 3024, 3572];
 /** The database, the column or the table is gone, or the table has another definition. */
 const migrated = [1049, 1054, 1146, 1412];
+/** Access to the database, the table or a column is denied. */
 const denied = [1044, 1142, 1143];
 
 export class MySqlAccess implements TableAccess {
@@ -19,7 +21,7 @@ export class MySqlAccess implements TableAccess {
     this.#database = database;
   }
 
-  /** The catalog hides a table that the user may not read, so it would count as dropped. The log has its changes all the same. */
+  /** A message if the user may not read the table. The catalog hides such a table as if it were dropped, but the log has its changes. */
   async obstacleOf(table: TableName): Promise<string | undefined> {
     if ((await this.#probe(table, '1')) !== 'denied') return undefined;
     return `The user may not read ${fullName(table)}. Grant it SELECT on ${quoteTable(this.#database, table)}, or add the table to table.exclude.list.`;
@@ -30,7 +32,7 @@ export class MySqlAccess implements TableAccess {
     return (await this.#probe(table, '*')) === 'denied' && (await this.#probe(table, '1')) === 'free';
   }
 
-  /** A transaction holds its locks until others can see it. The read waits for no lock, so it cannot cause a deadlock. */
+  /** A locking read, so it fails (undefined) on rows that are logged but not yet visible. It never waits, so it cannot deadlock. */
   async readCurrent(query: string, values: readonly Raw[], bytesMax: number = Infinity): Promise<Raw[][] | undefined> {
     const database = this.#database;
     await database.query('set transaction isolation level read committed');
@@ -40,12 +42,12 @@ export class MySqlAccess implements TableAccess {
     return rows;
   }
 
-  /** A migration between two queries of the work makes the second one fail. */
+  /** Runs `work`. Undefined if the table is locked, or if a migration makes one of its queries fail. */
   async unlessLocked<Result>(table: TableName, work: () => Promise<Result>): Promise<Result | undefined> {
     return (await this.#probe(table, '1')) === 'locked' ? undefined : unless(migrated, work());
   }
 
-  /** `LOCK TABLES`, as in the restore of a dump, would hold an ordinary query up for hours. MySQL's own timeout for that is at least a second. */
+  /** Whether the table can be read now. `LOCK TABLES` could block a plain query for hours, and MySQL's lock timeout is 1 s or more. */
   async #probe(table: TableName, columns: '1' | '*'): Promise<'free' | 'locked' | 'denied'> {
     const database = this.#database;
     const select = database.isMariaDb

@@ -110,7 +110,10 @@ interface Parts {
   readonly withText: readonly number[];
 }
 
-/** Each optional field lists only the columns that it concerns. */
+/**
+ * Applies one optional metadata field, which lists only the columns that it concerns. `kind`: 1 signedness, 2 and 3 collations, 4 names,
+ * 5 and 6 the labels of sets and enums, 8 and 9 the primary key (9 with prefix lengths), 10 and 11 the collations of sets and enums.
+ */
 function addField(kind: number, field: Cursor, { columns, key, withText }: Parts): void {
   const having = (wanted: readonly number[]): LoggedColumn[] => columns.filter(({ code }) => wanted.includes(code));
   const collated = (): LoggedColumn[] => having(kind < 10 ? withText : [codes.enum, codes.set]);

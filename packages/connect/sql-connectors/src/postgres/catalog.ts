@@ -13,7 +13,7 @@ import { hasSchemaPublications, reviewShapes } from './shapes.ts';
 
 export interface CatalogOptions extends Names {
   readonly filter: Filter;
-  /** Without it, no slot is left on the server. */
+  /** Whether the source follows the log. If not, it only takes a snapshot, and leaves no slot on the server. */
   readonly follows: boolean;
   readonly open: () => Promise<Postgres>;
 }
@@ -38,15 +38,15 @@ const watchedRows = [
 export class PostgresCatalog implements Catalog {
   /** The connection of the log until `follow`, and then one of its own. */
   database: Postgres;
-  /** By `nameKeyOf`. */
+  /** The rows and columns that the publication has of each table, by `nameKeyOf`. */
   scopes: ReadonlyMap<string, Scope> = new Map();
   lastReview: ReviewedNames = { tables: new Map(), beganAt: 0n, endedAt: 0n };
   readonly #options: CatalogOptions;
-  /** For a publication of all tables: the ids of those that were not captured from their creation on. */
-  #olderIds: Set<number> | undefined;
+  /** The tables that were not captured from their creation on. Undefined, which means all, unless the publication is for all tables. */
+  #idsNeedingCopy: Set<number> | undefined;
   readonly #joined: TableName[] = [];
   /** Counts the tables in the log that the last review did not have. They may be gone again, which leaves the catalog as it was. */
-  #strangers = 0;
+  #unreviewedTableCount = 0;
   /** The state of the catalog before the last complete review. */
   #version = '';
 
@@ -59,7 +59,7 @@ export class PostgresCatalog implements Catalog {
     return this.#options.follows ? checkServer(this.database, this.#options, this.#options.filter) : [];
   }
 
-  /** Call it after the slot is created, which waits for transactions that may have created and filled tables. */
+  /** Opens the catalog's connection. Call it after the slot's creation, which waits for transactions that may create and fill tables. */
   async follow(): Promise<void> {
     this.database = await this.#options.open();
     // Without row_security, a query that a policy would filter fails.
@@ -67,7 +67,9 @@ export class PostgresCatalog implements Catalog {
       `set statement_timeout = 0; set jit = off; set row_security = off; set lock_timeout = ${catalogLockMsMax}`,
     );
     if (!(await hasAllTables(this.database, this.#options.publication))) return;
-    this.#olderIds = new Set((await this.database.query(`select oid from ${lastingTables}`)).map(([id]) => Number(id)));
+    this.#idsNeedingCopy = new Set(
+      (await this.database.query(`select oid from ${lastingTables}`)).map(([id]) => Number(id)),
+    );
   }
 
   async readScopes(): Promise<void> {
@@ -82,13 +84,13 @@ export class PostgresCatalog implements Catalog {
     const beganAt = await flushedEndOf(database);
     const { tables, isComplete } = await republish(database, this.#options, filter);
     const endedAt = await flushedEndOf(database);
-    if (this.#olderIds !== undefined && !(await hasAllTables(database, name))) this.#olderIds = undefined;
+    if (this.#idsNeedingCopy !== undefined && !(await hasAllTables(database, name))) this.#idsNeedingCopy = undefined;
     await this.readScopes();
     const reviews = await reviewShapes(database, { name, tables, scopes: this.scopes }, watched);
-    for (const { table, shape } of reviews) if (!(String(table.id) in shape.files)) this.#olderIds?.add(shape.id);
+    for (const { table, shape } of reviews) if (!(String(table.id) in shape.files)) this.#idsNeedingCopy?.add(shape.id);
     this.#version = isComplete ? version : '';
     this.lastReview = { tables: new Map(tables.map((table) => [table.id ?? 0, table])), beganAt, endedAt };
-    for (const table of tables) if (this.#isOlder(table)) this.#joined.push(table);
+    for (const table of tables) if (this.#mayNeedCopy(table)) this.#joined.push(table);
     const present = new Set(tables.map(nameKeyOf));
     const reason = 'was dropped or renamed, or has left the publication';
     const gone = watched.tables.filter((table) => !present.has(nameKeyOf(table)));
@@ -113,23 +115,23 @@ export class PostgresCatalog implements Catalog {
     const reviewed = this.lastReview.tables.get(id);
     const isRenamed = reviewed !== undefined && nameKeyOf(reviewed) !== nameKeyOf(logged);
     // A partitioned table gains and loses rows with its partitions, so the log is never trusted to have them all.
-    if (isRenamed || current?.id !== id || !current.from.startsWith('only ')) this.#olderIds?.add(id);
-    if (current?.id === id && this.#isOlder(logged)) this.#joined.push({ schema, name, id });
-    if (isRenamed || (reviewed === undefined && this.#options.filter.hasTable(logged))) this.#strangers++;
+    if (isRenamed || current?.id !== id || !current.from.startsWith('only ')) this.#idsNeedingCopy?.add(id);
+    if (current?.id === id && this.#mayNeedCopy(logged)) this.#joined.push({ schema, name, id });
+    if (isRenamed || (reviewed === undefined && this.#options.filter.hasTable(logged))) this.#unreviewedTableCount++;
     return isRenamed ? reviewed : undefined;
   }
 
-  #isOlder({ id = 0 }: TableName): boolean {
-    return this.#olderIds?.has(id) ?? true;
+  #mayNeedCopy({ id = 0 }: TableName): boolean {
+    return this.#idsNeedingCopy?.has(id) ?? true;
   }
 
-  /** Much cheaper than a review. */
+  /** A fingerprint of the catalog. It is much cheaper than a review, which is skipped while it stays the same. */
   async #readVersion(): Promise<string> {
-    const strangers = this.#strangers;
+    const unreviewed = this.#unreviewedTableCount;
     const sums = [...watchedRows, ...(hasSchemaPublications(this.database) ? ['pg_publication_namespace'] : [])].map(
       (rows) => `(select sum(hashtext(xmin::text)) from ${rows})`,
     );
     const query = `select ${sums.join()}, rolsuper, rolbypassrls from pg_roles where rolname = current_user`;
-    return JSON.stringify([strangers, await this.database.query(query)]);
+    return JSON.stringify([unreviewed, await this.database.query(query)]);
   }
 }

@@ -1,4 +1,4 @@
-/** The kinds of tables and the types that the source is tested with. Whatever else the catalog has among the captured tables is reported. */
+/** Warns about captured tables and column types that the source cannot read fully, or is not tested with. */
 
 import { fullName, type TableName } from '../database.ts';
 import { verifyAdvice } from '../source/change-log.ts';

@@ -30,9 +30,9 @@ import { readUnchangedValues } from './unchanged-values.ts';
 export interface LogOptions extends CatalogOptions {
   readonly server: string;
   readonly rowsMax: number;
-  /** Whether a snapshot that nothing follows heeds the publication too. */
+  /** Whether a snapshot-only source also applies the publication's row filters and column lists. */
   readonly isScoped: boolean;
-  /** Otherwise an event has Debezium's mark for an unchanged large value, wherever a sink can keep its own. */
+  /** Whether unchanged large (TOAST) values are always read from the table. If not, events may have Debezium's placeholder instead. */
   readonly readsUnchanged: boolean;
   readonly openReplication: () => Promise<Postgres>;
 }
@@ -62,11 +62,11 @@ export class PostgresLog implements ChangeLog {
   readonly #options: LogOptions;
   readonly #context: PluginContext;
   readonly #copies: Copies;
-  /** Undefined for a table that is not captured. */
+  /** The tables that the server has described, by id. The value is undefined if the table is not captured. */
   readonly #relations = new Map<number, LoggedTable | undefined>();
   readonly #descriptions = new Map<number, Description>();
-  /** The mark of the last transaction, or empty. Undefined while it is not known. */
-  #last: string | undefined = '';
+  /** Identifies the last transaction, so that `History` can detect a restored server. Empty if there was none, undefined if unknown. */
+  #lastTransactionMark: string | undefined = '';
   /** Set until the slot has sent everything before the position again. */
   #history: History | undefined;
   /** The connection that created the slot. Its snapshot is valid until its next command. */
@@ -113,7 +113,7 @@ export class PostgresLog implements ChangeLog {
         .finally(() => connection.close());
     }
     // After a crash, the slot may send transactions again that an earlier reader has confirmed.
-    if (offset === undefined) this.#last = slot === undefined ? '' : undefined;
+    if (offset === undefined) this.#lastTransactionMark = slot === undefined ? '' : undefined;
     if (offset === undefined)
       this.position = { at: slot ? parseLsn(slot.confirmedLsn) : await this.#createSlot(name, ''), changes: 0 };
     this.access.isStandby = (await database.query('select where pg_is_in_recovery()')).length > 0;
@@ -185,7 +185,7 @@ export class PostgresLog implements ChangeLog {
           break;
         }
         case 'commit':
-          this.#last = this.#transaction?.mark;
+          this.#lastTransactionMark = this.#transaction?.mark;
           this.#transaction = undefined;
           this.position = { at: message.endLsn, changes: 0 };
           break;
@@ -225,7 +225,7 @@ export class PostgresLog implements ChangeLog {
     return {
       lsn: formatLsn(at),
       changes,
-      ...(this.#last !== undefined && { last: this.#last }),
+      ...(this.#lastTransactionMark !== undefined && { last: this.#lastTransactionMark }),
       ...this.#copies.offsetOf(at),
     };
   }
@@ -253,8 +253,8 @@ export class PostgresLog implements ChangeLog {
     if (parseLsn(String((await this.database.query(`select ${logEnd}`))[0]?.[0])) < at) throw diverged();
     await this.#copies.load(offset, at);
     this.position = { at, changes: Number(changes) };
-    this.#last = typeof last === 'string' ? last : undefined;
-    if (this.#last !== undefined) this.#history = new History(at, this.#last, confirmed);
+    this.#lastTransactionMark = typeof last === 'string' ? last : undefined;
+    if (this.#lastTransactionMark !== undefined) this.#history = new History(at, this.#lastTransactionMark, confirmed);
   }
 
   /** The log lacks what a transaction has written before the table was published, so the snapshot must see that transaction. */
@@ -282,17 +282,17 @@ export class PostgresLog implements ChangeLog {
       if (!(await this.access.sees([idOf(change)]))) this.gaps.push({ tables: [change.table], at: change.at, reason });
   }
 
-  /** Changes share LSNs, as the rows of a `COPY` do. So they are counted, and a restart skips that many. */
+  /** Adds one change. Changes may share an LSN, as in a `COPY`, so the position counts them, and a restart skips that many. */
   #addRow({ op, relation, before, after, isKeyOnly, lsn }: Logged, changes: Change[]): void {
     const transaction = this.#transaction;
     if (transaction === undefined) throw new Error('PostgreSQL has sent a change outside a transaction.');
     const { at } = transaction;
     if (++transaction.changes <= this.position.changes && at === this.position.at) return;
     this.position = { at, changes: transaction.changes };
-    this.#last = transaction.mark;
+    this.#lastTransactionMark = transaction.mark;
     const captured = this.#relations.get(relation);
     if (captured === undefined) return;
-    if (!captured.hasChanges) this.#compare(captured.relation, captured.current, captured.table.key);
+    if (!captured.hasChanges) this.#reportRenameOrKeyChange(captured.relation, captured.current, captured.table.key);
     captured.hasChanges = true;
     if (captured.unknownArrays.length > 0) for (const row of [before, after]) fitArrays(captured, row);
     const { table } = captured;
@@ -339,11 +339,11 @@ export class PostgresLog implements ChangeLog {
     this.#descriptions.set(relation.id, { relation, at, checkedAt: at });
     const isCaptured = this.#options.filter.hasTable(relation);
     this.#relations.set(relation.id, isCaptured ? await loggedTableOf(this.database, relation) : undefined);
-    if (!isCaptured) this.#compare(relation, undefined, []);
+    if (!isCaptured) this.#reportRenameOrKeyChange(relation, undefined, []);
   }
 
-  /** A review misses a migration that is undone before it, or that comes before the first shape of its table. */
-  #compare(relation: Relation, current: CatalogTable | undefined, loggedKey: readonly string[]): void {
+  /** Compares the logged name and key with the catalog. A periodic review misses a migration that is undone first, or on a new table. */
+  #reportRenameOrKeyChange(relation: Relation, current: CatalogTable | undefined, loggedKey: readonly string[]): void {
     const renamed = this.catalog.sawTable(relation, current);
     const at = this.#transaction?.at;
     if (at === undefined) return;

@@ -12,7 +12,7 @@ export interface LoggedTable {
   readonly current: CatalogTable | undefined;
   /** The indexes of the arrays that the catalog lacks by now. Only their values tell whether they had several dimensions. */
   unknownArrays: readonly number[];
-  /** The server also describes partitions, whose changes then come under the name of their table. */
+  /** Whether a change has used this description. That of a partition gets none, because its changes name the parent table. */
   hasChanges: boolean;
 }
 
@@ -51,7 +51,7 @@ export async function loggedTableOf(database: Postgres, relation: Relation): Pro
   return { table, relation, current, unknownArrays, hasChanges: false };
 }
 
-/** Turns each unknown array into text that has several dimensions in this row. Nobody could declare a dropped column so any more. */
+/** Publishes a column of `unknownArrays` as text from now on, if its value in this row has several dimensions. */
 export function fitArrays(logged: LoggedTable, row: Values | undefined): void {
   const nested = logged.unknownArrays.filter((index) => /^(\[[^=]*=)?\{\{/.test(String(row?.[index])));
   if (nested.length === 0) return;
@@ -62,7 +62,7 @@ export function fitArrays(logged: LoggedTable, row: Values | undefined): void {
   logged.unknownArrays = logged.unknownArrays.filter((index) => !nested.includes(index));
 }
 
-/** Such a key is no replica identity, so the log does not mark its columns. The rows of a snapshot have it all the same. */
+/** A deferrable primary key is no replica identity, so the log does not mark its columns. Snapshots still use it as the key. */
 async function hasDeferrableKey(database: Postgres, id: number): Promise<boolean> {
   const query = 'select from pg_index where indrelid = $1 and indisprimary and not indimmediate';
   return (await database.query(query, [id])).length > 0;

@@ -77,7 +77,7 @@ export async function findFreeSlot(
   }
 }
 
-/** Changes nothing. */
+/** Checks the server, the slot, the publication and the captured tables, without changing anything. */
 export async function checkServer(database: Postgres, names: Names, filter: Filter): Promise<Refusal[]> {
   const [[version, level, freeSlots, mayReplicate, mayCreate, keptWal] = []] = await database.query(serverQuery);
   if (Number(version) < 130_000) return [error(`${database.product} is too old. Version 13 or newer is needed.`)];
@@ -256,7 +256,7 @@ async function checkTables(
   ];
 }
 
-/** Undefined if the publication does not exist. */
+/** The tables in a publication; undefined if it does not exist. */
 export async function publishedTables(database: Postgres, publication: string): Promise<TableName[] | undefined> {
   if ((await database.query('select 1 from pg_publication where pubname = $1', [publication])).length === 0)
     return undefined;
@@ -273,7 +273,7 @@ function error(message: string): Finding {
   return { level: 'error', message };
 }
 
-/** The position of the next insert may lie after the header of a page, which no keep-alive reaches on an idle server. */
+/** The flushed end of the WAL. The insert position would not do: it may lie after a page header, which an idle stream never reaches. */
 export async function flushedEndOf(database: Postgres): Promise<bigint> {
   return parseLsn(String((await database.query(`select ${flushedEnd}`))[0]?.[0]));
 }

@@ -47,7 +47,7 @@ const shapesQuery = (hasSchemas: boolean, logged: string): string => `select jso
   where c.oid = any($1) and pubname = $2`;
 
 /** Whether a table was rewritten, or else altered, since its creation. The row of the system column `ctid` has the creating transaction. */
-const youthQuery = `select relfilenode not in (0, c.oid),
+const changedSinceCreationQuery = `select relfilenode not in (0, c.oid),
     exists (select from pg_attribute a where attrelid = c.oid and attnum > 0 and (atthasmissing or attisdropped or not a.xmin = birth.xmin))
     or exists (select from pg_index i where indrelid = c.oid and (indisprimary or indisreplident) and not i.xmin = birth.xmin)
     or exists (select from pg_type t where t.oid = reltype and not t.xmin = birth.xmin)
@@ -56,7 +56,7 @@ const youthQuery = `select relfilenode not in (0, c.oid),
 
 interface Publication {
   readonly name: string;
-  /** The captured ones. */
+  /** The captured tables of the publication. */
   readonly tables: readonly TableName[];
   readonly scopes: ReadonlyMap<string, Scope>;
 }
@@ -79,7 +79,8 @@ export async function reviewShapes(
       const earlier = known?.id === found.id ? [...known.dropped, ...namesOf(known)] : [];
       const shape = { ...found, scope, dropped: droppedColumns(earlier, namesOf(found)) };
       if (JSON.stringify(known) === JSON.stringify(shape)) continue;
-      const youth = known === undefined && watched.isYoung(table) ? await reasonOfYoung(database, table) : undefined;
+      const youth =
+        known === undefined && watched.isYoung(table) ? await reasonWithoutEarlierShape(database, table) : undefined;
       reviews.push({ table, shape, reason: known ? await reasonOf(database, table, known, shape) : youth });
     }
   }
@@ -106,9 +107,9 @@ function keyOf({ key, columns }: Shape): string {
   return JSON.stringify(key.split(' ').map((number) => columns[number]?.[0]));
 }
 
-/** No earlier shape tells what was changed, so each change counts. */
-async function reasonOfYoung(database: Postgres, table: TableName): Promise<string | undefined> {
-  const [[isRewritten, isAltered] = []] = await database.query(youthQuery, [table.id ?? 0]);
+/** Why a new table may differ from its topic. There is no stored shape to compare, so any change since its creation counts. */
+async function reasonWithoutEarlierShape(database: Postgres, table: TableName): Promise<string | undefined> {
+  const [[isRewritten, isAltered] = []] = await database.query(changedSinceCreationQuery, [table.id ?? 0]);
   const isChanged = isRewritten === 't' || (isAltered === 't' && (await hasRow(database, quoteTable(database, table))));
   return isChanged ? 'was altered soon after its creation, and may have got other values' : undefined;
 }
@@ -136,7 +137,7 @@ async function hasOlderRows(database: Postgres, id: string): Promise<boolean> {
   return name !== undefined && hasRow(database, `${String(name)} where age(xmin) >= (${attached})`);
 }
 
-/** A table that the user may not read, that has row security, that is locked or that was just dropped, may have one. */
+/** Whether `from` has a row. Assumes so if the query fails on a missing right, row security, a lock or a dropped table. */
 function hasRow(database: Postgres, from: string): Promise<boolean> {
   return database.query(`select from ${from} limit 1`).then(
     (rows) => rows.length > 0,

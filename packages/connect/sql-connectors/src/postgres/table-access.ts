@@ -1,4 +1,4 @@
-/** Reads tables beside the log, without waiting for other tables or other databases. */
+/** Queries PostgreSQL tables while the source follows the log, without waiting for other tables or other databases. */
 import { ConnectConfigError } from '@ottla/connect';
 import { bytesOf, codeOf, fullName, quoteTable, type Raw, type TableName } from '../database.ts';
 import { recentTransactionsMax } from '../limits.ts';
@@ -8,7 +8,7 @@ import type { Postgres } from './database.ts';
 import { parseLsn } from './pgoutput.ts';
 import { obstacleOf } from './row-security.ts';
 
-/** A transaction that is prepared meanwhile gets another virtual id in older versions, so both its ids are returned. */
+/** The transactions that write these tables, with virtual and real ids. In older versions, `PREPARE` changes the virtual one. */
 const writersQuery = `with locks as materialized (select * from pg_locks where granted)
   select l.virtualtransaction, own.transactionid from locks l
   left join locks own on own.virtualtransaction = l.virtualtransaction and own.locktype = 'transactionid' and own.mode = 'ExclusiveLock'
@@ -18,7 +18,7 @@ const writersQuery = `with locks as materialized (select * from pg_locks where g
 const runningQuery = `select from pg_locks where mode = 'ExclusiveLock' and granted and coalesce(transactionid::text, virtualxid) = any($1)`;
 const rewrittenQuery = `select from pg_class where relfilenode <> pg_relation_filenode(oid)
   and oid = any(array(select relid::oid from pg_partition_tree($1::regclass)) || $1::regclass::oid)`;
-/** A scan stands still while the cluster takes no records. */
+/** Turns the server's timeouts off, because a scan pauses for as long as the cluster accepts no records. */
 const withoutTimeouts = 'set local statement_timeout = 0; set local idle_in_transaction_session_timeout = 0';
 export const beginReading: string = `begin isolation level repeatable read read only; ${withoutTimeouts}`;
 
@@ -52,7 +52,7 @@ export class PostgresAccess implements TableAccess {
     return rows;
   }
 
-  /** The lock keeps the columns and the policies of the table as they are. */
+  /** Runs `work` under a lock that keeps the table's columns and policies as they are. Undefined if a migration has locked it. */
   async unlessLocked<Result>(table: TableName, work: () => Promise<Result>): Promise<Result | undefined> {
     const lock = await this.#tryLock(`begin isolation level read committed; ${withoutTimeouts}`, table);
     if (lock === 'taken') return work().finally(() => this.#database.query('rollback'));
@@ -81,7 +81,7 @@ export class PostgresAccess implements TableAccess {
 
   /**
    * The first query of a transaction. A new slot would give an exact position in the log, but it waits for the open transactions of all
-   * databases. So the position is one behind the snapshot, and the ids tell which transactions before it the snapshot lacks.
+   * databases. So the position is read just after the snapshot, and the ids tell which transactions before it the snapshot lacks.
    */
   async takeSnapshot(): Promise<SnapshotPoint> {
     const [[snapshot, lsn] = []] = await this.#database.query(
@@ -95,7 +95,7 @@ export class PostgresAccess implements TableAccess {
     return { at, unseen: { from: ids[1] ?? 0, ids: ids.slice(2), ...later } };
   }
 
-  /** Releases the locks on the table before, because the server has room for only some thousands. */
+  /** Locks the snapshot's next table. It first unlocks the previous one, because the server has room for only some thousand locks. */
   async enter(table: TableName): Promise<void> {
     const quoted = quoteTable(this.#database, table);
     await this.#database.query(`rollback to savepoint unlocked; lock table ${quoted} in access share mode`);
@@ -108,7 +108,7 @@ export class PostgresAccess implements TableAccess {
     if (obstacle !== undefined) throw new ConnectConfigError(obstacle);
   }
 
-  /** A transaction is in the log before others can see it. It holds the lock on its id until they can. */
+  /** Whether queries see these transactions. One is logged before it is visible, and holds the lock on its id until then. */
   async sees(ids: readonly number[]): Promise<boolean> {
     return ids.length === 0 || (await this.#database.query(runningQuery, [[...ids]])).length === 0;
   }

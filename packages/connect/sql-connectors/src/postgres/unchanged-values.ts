@@ -12,7 +12,7 @@ import type { Postgres } from './database.ts';
 import { obstacleOf } from './row-security.ts';
 
 /** The table or the column was dropped or renamed after the change, the key has another type, or the user lacks a right. */
-const gone = ['42P01', '42703', '22P02', '42501'];
+const unreadableCodes = ['42P01', '42703', '22P02', '42501'];
 
 interface Reading {
   /** Whether a column of this table must have its value in each event. */
@@ -38,7 +38,7 @@ export async function readUnchangedValues(
     const [row] = await database
       .query(`select ${list(missing)} from ${quoteTable(database, table)} where ${condition}`, values)
       .catch((error: unknown): Raw[][] => {
-        if (gone.includes(codeOf(error))) return [];
+        if (unreadableCodes.includes(codeOf(error))) return [];
         throw error;
       });
     if (row === undefined) {

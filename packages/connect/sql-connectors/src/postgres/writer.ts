@@ -32,7 +32,7 @@ const dataErrors = /^(22|23|44|21000|54000|P0001)/;
 export class PostgresWriter implements Writer {
   readonly database: Postgres;
   readonly keepExisting = 'on conflict do nothing';
-  /** By table. */
+  /** By table: how many further writes skip `COPY`, after one has failed. */
   readonly #writesWithoutCopy = new Map<string, number>();
   readonly #idleMs: number;
 
@@ -41,7 +41,7 @@ export class PostgresWriter implements Writer {
     this.#idleMs = idleMs;
   }
 
-  /** With a deferred constraint, the commit would fail without naming a row. */
+  /** Makes all constraints immediate, because a deferred one would fail the commit without naming a row. */
   begin(): Promise<void> {
     return this.database.begin(
       `set local idle_in_transaction_session_timeout = ${this.#idleMs}; set constraints all immediate`,
@@ -174,7 +174,7 @@ export class PostgresWriter implements Writer {
     return dataErrors.test(codeOf(error));
   }
 
-  /** False if a key exists, or if the table allows no `COPY`. */
+  /** Inserts the rows with `COPY`. False if nothing was written: there are few rows, a key exists, or the table allows no `COPY`. */
   async #tryCopy({ table, columns }: Target, rows: Values): Promise<boolean> {
     const pause = this.#writesWithoutCopy.get(table) ?? 0;
     if (pause > 1) this.#writesWithoutCopy.set(table, pause - 1);
@@ -221,7 +221,7 @@ export class PostgresWriter implements Writer {
   }
 }
 
-/** An unbounded column has no length, so its leading zeros are lost. */
+/** Formats little-endian bytes as a bit string. An unbounded column has no length, so its leading zeros are lost. */
 function bitsOf(bytes: Uint8Array, length: number): string {
   const bits = Array.from(bytes, (byte) => byte.toString(2).padStart(8, '0'))
     .reverse()

@@ -1,4 +1,4 @@
-/** The encoder of a field for its column. It lets no value change on the way in silence. */
+/** Encodes a field for its column, and reports values that the database would silently round or that need a wider column. */
 import type { Schema } from '@ottla/connect';
 import type { Column, Encode } from '../database.ts';
 import { Zone } from '../values/zones.ts';
@@ -7,7 +7,7 @@ import { roundingOf } from './rounding.ts';
 import type { Widening } from './widening.ts';
 import type { Writer } from './writer.ts';
 
-/** The value can be written when its column has been widened. */
+/** Thrown for a value that can be written only after its column is widened. */
 export class NarrowColumn extends Error {
   readonly column: Column;
   readonly wider: Schema;
@@ -28,7 +28,7 @@ interface EncoderParts {
   readonly rounded: () => void;
 }
 
-/** It throws a `NarrowColumn`, or a `RangeError` for a value that must not be rounded. */
+/** The returned encoder throws a `NarrowColumn`, or a `RangeError` for a value that must not be rounded. */
 export function checkedEncoderOf(schema: Schema, column: Column, parts: EncoderParts): Encode {
   const { widenings } = parts;
   const inUtc = parts.writer.encoderOf(schema, column);

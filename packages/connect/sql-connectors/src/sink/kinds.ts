@@ -21,7 +21,7 @@ export type Kind =
 export const numberSchema: Schema = { type: 'float64', name: 'number' };
 
 const variableDecimal = 'io.debezium.data.VariableScaleDecimal';
-/** With the microseconds of a unit. */
+/** The time types by schema name: the kind, and the microseconds in one unit of the value. Dates count days, and do not use it. */
 const times = new Map<string | undefined, readonly [Kind, number]>([
   [logicalNames.date, ['date', 0]],
   [logicalNames.time, ['time', 1_000]],
@@ -63,7 +63,7 @@ export function itemOf(schema: Schema): Schema {
   return schema.type === 'array' ? itemOf(schema.items) : schema;
 }
 
-/** `zone` follows a timestamp, which is in UTC. Nested values become JSON. */
+/** Encodes values as SQL text or bytes. Timestamps are in UTC, with `zone` as their suffix. Nested values become JSON. */
 export function encoderOf(schema: Schema, zone: string): Encode {
   const [kind, unit = 1] = times.get(schema.name) ?? [];
   if (kind === 'date') return (value) => formatDays(Number(value));

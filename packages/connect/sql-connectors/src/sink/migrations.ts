@@ -21,7 +21,7 @@ interface KeyConstraint {
 export class Migrations {
   readonly #writer: Writer;
   readonly #context: PluginContext;
-  /** Without `delete.enabled`, the table has rows that no copy brings back. */
+  /** `delete.enabled`. Without it the table keeps rows that the source has deleted, which no copy would bring back after a cleanup. */
   readonly #mayDelete: boolean;
   /** By table: the function that ends the warning about its pending key. */
   readonly #pending = new Map<string, () => void>();
@@ -43,7 +43,7 @@ export class Migrations {
     await this.#alter(table, [await this.#writer.columnChange(table, column, type)]);
   }
 
-  /** The table has the columns of the new key, and no unique index on them. */
+  /** Replaces the table's key. The table must already have the new key's columns, and no unique index on them. */
   async changeKey(table: CatalogTable, key: readonly (Field & { readonly column: Column })[]): Promise<void> {
     const writer = this.#writer;
     const old = await this.#keyOf(table);
@@ -79,7 +79,10 @@ export class Migrations {
     return this.#mayDelete && this.#pending.size > 0 && this.#pending.has(fullName(table));
   }
 
-  /** Call it when the source has begun to copy the table again. That copy has each row under its new key. False if another task was first. */
+  /**
+   * Deletes the rows that lack the pending key, and makes it the primary key. Call it when the source has begun to copy the table again,
+   * which brings each row back under its new key. False if another task was first.
+   */
   async completeKey(table: TableName): Promise<boolean> {
     const key = await this.#keyOf(table);
     const isPending = key?.name.startsWith(pendingPrefix) === true;

@@ -27,9 +27,9 @@ export class Offsets {
   readonly #writer: Writer;
   readonly #target: Target;
   readonly #scope: OffsetScope;
-  /** By name, as they were at the assignment. */
+  /** The topics' ids by name, as they were at the assignment. */
   readonly #topicIds = new Map<string, string>();
-  /** What the table has, unless another task has written since. */
+  /** The offsets that this task has last read or stored. Another value in the table means that another task has taken over. */
   readonly #expected = new Map<string, number>();
 
   private constructor(writer: Writer, target: Target, scope: OffsetScope) {
@@ -58,7 +58,7 @@ export class Offsets {
     return new Offsets(writer, { table: quoteTable(database, name), columns, keyLength: 3 }, scope);
   }
 
-  /** Waits for the open transaction of an earlier owner. */
+  /** Returns the stored offsets of newly assigned partitions. Waits for the open transaction of an earlier owner. */
   async assign(partitions: readonly TopicPartition[]): Promise<PartitionOffset[]> {
     const { database, keepExisting } = this.#writer;
     await this.#findIds(partitions);
@@ -78,7 +78,7 @@ export class Offsets {
     return stored.filter(({ offset }) => offset !== noOffset);
   }
 
-  /** See `SinkTask.earlierOffsets`. The rows of earlier lives stay, because a restore may be undone. */
+  /** See `SinkTask.earlierOffsets`. A restored topic has a new id (`lifeId`). Rows of earlier ids stay, as a restore may be undone. */
   async earlier(partitions: readonly TopicPartition[]): Promise<EarlierOffset[]> {
     if (partitions.length === 0) return [];
     const { database } = this.#writer;
@@ -123,11 +123,11 @@ export class Offsets {
       );
   }
 
-  /** A null offset lets the group's offset count. */
+  /** Stores offsets that the user has chosen. With null, the sink uses the consumer group's offset instead. */
   async change(offsets: readonly (TopicPartition & { readonly offset: number | null })[]): Promise<void> {
     const { database } = this.#writer;
     await this.#findIds(offsets);
-    // The offsets of earlier lives would otherwise be carried over the user's choice.
+    // Clear the offsets under the topic's earlier ids, or they would override the user's choice.
     const statement = `update ${this.#target.table} set next_offset = ${noOffset} where reader = ${database.parameter(0)} and topic_id = ${database.parameter(1)} and topic_partition = ${database.parameter(2)}`;
     for (const { topic, partition, lifeId } of await this.earlier(offsets))
       if (lifeId !== this.#topicIds.get(topic))
@@ -135,7 +135,7 @@ export class Offsets {
     await this.#store(offsets.map((one) => ({ ...one, offset: one.offset ?? noOffset })));
   }
 
-  /** Lets the group's offsets count for all partitions. */
+  /** Clears all stored offsets, so that the sink uses the consumer group's. */
   async clear(): Promise<void> {
     const { database } = this.#writer;
     const statement = `update ${this.#target.table} set next_offset = ${noOffset} where reader = ${database.parameter(0)}`;
@@ -155,7 +155,7 @@ export class Offsets {
     );
   }
 
-  /** One query serves all topics, because each costs a round trip. Tasks lock in the same order, so that they cannot deadlock. */
+  /** Locks and reads the partitions' rows, many topics in one query. Tasks lock in the same order, so that they cannot deadlock. */
   async #lock(partitions: readonly TopicPartition[]): Promise<PartitionOffset[]> {
     const { database } = this.#writer;
     const stored: PartitionOffset[] = [];

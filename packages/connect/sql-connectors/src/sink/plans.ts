@@ -1,4 +1,7 @@
-/** The work for a shape of record is done once, and kept as a plan. Making a plan brings the table into the form that the shape needs. */
+/**
+ * Caches a plan for each shape of record (table, key schema and row schema): the target columns and their encoders. Making a plan
+ * creates or alters the table if the shape needs that.
+ */
 import { type Logger, messageOf, setNewest, topicsText } from '@ottla/base';
 import { ConnectConfigError, DataError, type Field, type SinkRecord, type StructSchema } from '@ottla/connect';
 import { type CatalogTable, type Encode, fullName, quoteTable, type TableName } from '../database.ts';
@@ -18,7 +21,7 @@ export interface Plan {
   readonly target: Target;
   /** One for each column of the target. */
   readonly fields: readonly { readonly name: string; readonly isInherited: boolean; readonly encode: Encode }[];
-  /** The targets without some columns, by the indexes of those. */
+  /** The targets for rows that omit unchanged large values, by the indexes of the omitted columns. */
   readonly partial: Map<string, Target>;
 }
 
@@ -30,7 +33,7 @@ export interface Shape {
 }
 
 export interface PlanningTask extends NamingTask {
-  /** A comparison has none. */
+  /** Undefined in `ottla connect verify`. */
   readonly logger?: Logger;
   /** Resolves when the connection has no open transaction. */
   untilIdle(): Promise<void>;
@@ -84,7 +87,7 @@ export class Plans {
     this.#otherKeys.clear();
   }
 
-  /** Undefined for a delete that can concern no row. */
+  /** Makes and caches a plan. Undefined for a delete that can match no row, as when the table does not exist. */
   async make(shape: Shape, record: SinkRecord): Promise<Plan | undefined> {
     const { database } = this.#writer;
     const isFormer = formerKeyOf(record) !== undefined;
@@ -124,7 +127,7 @@ export class Plans {
     return plan;
   }
 
-  /** Someone may have changed the column since the plan was made. Then only the plan is outdated. */
+  /** Widens a column. If someone has changed it since the plan was made, this only discards the plans. */
   async widen({ table }: Plan, { column, wider }: NarrowColumn, record: SinkRecord): Promise<void> {
     await this.#task.beforeMigration?.(record);
     this.clear();
@@ -162,7 +165,7 @@ export class Plans {
       );
   }
 
-  /** Only in the log: the column may stay on purpose, and a warning in the status would then never end. */
+  /** Logs columns whose field has left the records. They may stay on purpose, and a warning in the status would then never end. */
   #warnOfLostFields({ table, target }: Plan, record: SinkRecord): void {
     const names = target.columns.map(({ name }) => name);
     for (const name of this.#lostFields.add(fullName(table), names, record))
@@ -186,7 +189,7 @@ export class Plans {
     return changed;
   }
 
-  /** A key without a schema may be that of a stray record. */
+  /** Whether this record may change the table's key. One without a key schema may not, because it could be a stray record. */
   #mayChangeKey(
     table: CatalogTable | undefined,
     key: readonly Field[],

@@ -1,10 +1,10 @@
-/** Databases round a value to the type of its column without an error. That would hide a source column that has become wider. */
+/** Detects values that a column would round. Databases do that without an error, which would hide a source column that became wider. */
 import type { Schema } from '@ottla/connect';
 import type { Column } from '../database.ts';
 import { isInteger, itemOf, type Kind, kindOf } from './kinds.ts';
 
 export interface Rounding {
-  /** Gets a value as it is sent to the server. */
+  /** Whether the column would round this value, given as the text that is sent to the server. */
   readonly rounds: (text: string) => boolean;
   /** Whether it is refused even with `accept.rounding`. Text and floats declare no precision, so their user may want them rounded. */
   readonly isRefused: boolean;
@@ -78,7 +78,7 @@ function digitsOf(text: string): string {
   return /[1-9](\d*[1-9])?/.exec(text.replace(/e.*|\./gi, ''))?.[0] ?? '';
 }
 
-/** 0.1 fits, because the column gives it back so. */
+/** Whether a 32-bit float column returns the same number. 0.1 fits: it is not exact, but is printed as 0.1 again. */
 function fitsFloat(value: number): boolean {
   const float = Math.fround(value);
   return Object.is(float, value) || [6, 7, 8, 9].some((digits) => Number(float.toPrecision(digits)) === value);

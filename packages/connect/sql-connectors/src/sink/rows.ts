@@ -44,7 +44,7 @@ export class Rows {
     this.#names = new TableNames(config, writer, task);
   }
 
-  /** Undefined if there is nothing to write. A promise only for a new shape. Throws a `DataError` for a bad record. */
+  /** The row for a record, or undefined if there is nothing to write. Async only if it needs the database. Throws a `DataError` if bad. */
   of(record: SinkRecord): Row | undefined | Promise<Row | undefined> {
     const content = contentOf(record);
     if (content.op === 't') {
@@ -77,7 +77,7 @@ export class Rows {
     } catch (error) {
       if (!(error instanceof NarrowColumn)) throw error;
     }
-    return this.#afterChanges(shape, record, key ?? {}, content);
+    return this.#rowAfterTableChanges(shape, record, key ?? {}, content);
   }
 
   /** Call it when a table may have changed. */
@@ -85,8 +85,13 @@ export class Rows {
     this.#plans.clear();
   }
 
-  /** Each round widens a column, and a column has only a few wider types. */
-  async #afterChanges(shape: Shape, record: SinkRecord, key: Struct, content: Content): Promise<Row | undefined> {
+  /** Makes the plan, and widens columns until the row fits. The loop ends because a column has only a few wider types. */
+  async #rowAfterTableChanges(
+    shape: Shape,
+    record: SinkRecord,
+    key: Struct,
+    content: Content,
+  ): Promise<Row | undefined> {
     const isOfCopy = content.op === 'r' || formerKeyOf(record) !== undefined;
     while (true) {
       const plan = this.#plans.get(shape) ?? (await this.#plans.make(shape, record));
@@ -103,8 +108,8 @@ export class Rows {
   }
 
   /**
-   * The row of such a tombstone still exists, and usually the sink's row has its new key too. If it has not, nothing else would ever
-   * delete it, and the copy that follows brings it back.
+   * Handles a tombstone that retires an old key after the source's table got a new one. It is ignored if the source could map it to
+   * the new key. Otherwise the row is deleted, since nothing else ever would, and the copy that follows brings it back.
    */
   #ofFormerKey(record: SinkRecord, content: Content): Promise<Row | undefined> | undefined {
     const config = this.#config;
@@ -116,7 +121,7 @@ export class Rows {
     const [key, keySchema] = this.#keyOf(record, content) ?? [];
     const table = this.#names.ofTombstone(record);
     if (key === undefined || table === undefined) return undefined;
-    return this.#afterChanges({ table, keySchema, schema: undefined }, record, key, content);
+    return this.#rowAfterTableChanges({ table, keySchema, schema: undefined }, record, key, content);
   }
 
   #row(plan: Plan, record: SinkRecord, key: Struct, { op, row }: Content): Row {
@@ -167,7 +172,7 @@ export class Rows {
     return [{ [name]: key }, singleKeySchema(name, key, keySchema)];
   }
 
-  /** Undefined if the table does not exist. */
+  /** The row that empties the table; undefined if the table does not exist. */
   async #truncate(record: SinkRecord, { source }: Content): Promise<Row | undefined> {
     const { database } = this.#writer;
     const name = this.#names.of(record, source);
@@ -178,7 +183,7 @@ export class Rows {
   }
 }
 
-/** Someone has converted the sink's column too, so no row has this former key, and the server would refuse it. */
+/** Whether an old key has a number where the sink's column is now a `uuid`. No row can match, and the server would refuse it. */
 function hasNumberForUuid({ fields, target }: Plan, key: Struct): boolean {
   return fields.some(
     ({ name }, index) => target.columns[index]?.sqlType === 'uuid' && ['number', 'bigint'].includes(typeof key[name]),

@@ -18,7 +18,7 @@ export interface Content {
 }
 
 const inferred = new Map<string, StructSchema>();
-/** Most keys and rows have the shape of one shortly before them. */
+/** The latest inferred schemas. They are tried first, because most keys and rows have the shape of a recent one. */
 const recent: StructSchema[] = [];
 const plain = {
   bigint: { type: 'int64' },
@@ -52,7 +52,7 @@ export function formerKeyOf({ headers }: SinkRecord): unknown {
   return headers?.find(({ name }) => name === formerKeyHeader)?.value;
 }
 
-/** Rows without a schema get the same object if they have the same names and types. */
+/** The declared schema, or else an inferred one. Rows with the same names and types get the same inferred object. */
 export function schemaOf(row: Struct, declared: Schema | undefined): StructSchema {
   if (declared?.type === 'struct') return declared;
   for (const schema of recent) if (hasShape(row, schema)) return schema;

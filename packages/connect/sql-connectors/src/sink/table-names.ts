@@ -80,7 +80,8 @@ export class TableNames {
     }
     if (this.#deleteOffsets.get(`${topic}/${partition}`) === offset - 1) return undefined;
     // With a list, one topic may have the rows of several tables.
-    const table = this.#isIncluded === undefined ? (this.ofTombstone(record) ?? this.#ofTopicName(record)) : undefined;
+    const table =
+      this.#isIncluded === undefined ? (this.ofTombstone(record) ?? this.#tableFromTopicName(record)) : undefined;
     if (table === undefined)
       this.#task.warn(
         `A tombstone in ${topic} came without the delete event that names its table, as after compaction, so a deleted row may stay. Mend the table with ottla connect rebuild.`,
@@ -89,7 +90,7 @@ export class TableNames {
   }
 
   /** A source names its topics `PREFIX.SCHEMA.TABLE`, and `#check` refuses records of another table. */
-  #ofTopicName(record: SinkRecord): TableName | undefined {
+  #tableFromTopicName(record: SinkRecord): TableName | undefined {
     const [table, schema, prefix] = record.origin.topic.split('.').reverse();
     const isNamed = prefix !== undefined && this.#fields.every((field) => field === 'table' || field === 'schema');
     return isNamed ? this.of(record, { table, schema }) : undefined;
@@ -120,7 +121,7 @@ export class TableNames {
     }
   }
 
-  /** A refusal must outlive the restart that follows it, also if the other topic is idle. */
+  /** A topic with the same table that was written before this task started. So a clash is refused again after a restart. */
   #earlierOwner({ topic, origin }: Routed): Routed | undefined {
     const { written } = this.#task;
     if (this.usesSource || written === undefined || written.has(origin) || written.has(topic)) return undefined;
@@ -128,7 +129,7 @@ export class TableNames {
     return other === undefined ? undefined : { topic: other, origin: other };
   }
 
-  /** Whoever may write one topic must not reach the tables of the others. */
+  /** Throws if the record names a table that it may not write. Whoever may write one topic must not reach the tables of the others. */
   #check(table: string, topic: string, source: Struct | undefined): void {
     if (table.toLowerCase() === this.#offsets) throw new DataError(`The record names ${table}, the table of offsets.`);
     if (this.#isIncluded?.(table) === false)

@@ -42,9 +42,9 @@ export class TableSink implements SinkTask {
   readonly #offsets: Offsets;
   readonly #context: SinkContext;
   readonly #rows: Rows;
-  /** Otherwise an error fails the task. */
+  /** Whether an error only postpones the records of its topic. Otherwise it fails the task. */
   readonly #postponesErrors: boolean;
-  /** Undefined if no topic can have to wait. */
+  /** The topics whose records are skipped now and read again later. Undefined if the settings never postpone any. */
   readonly #postponed: Postponed | undefined;
   /** The part of the current `put` that is not sent. */
   #batch: Batch = { records: [], rows: [] };
@@ -119,7 +119,7 @@ export class TableSink implements SinkTask {
     return this.#writing;
   }
 
-  /** Someone may mend the table before the records come again. */
+  /** The offsets to read again. Forgets the cached tables, because someone may fix one before its records return. */
   takePostponed(): PartitionOffset[] {
     if (this.#postponed?.isEmpty !== false) return [];
     this.#rows.forgetTables();
@@ -144,7 +144,7 @@ export class TableSink implements SinkTask {
       return;
     }
     await this.#drain();
-    // The copy finds all truncated keys vanished, and deletes so many only with --force.
+    // The advice has --force, because the new copy must delete all truncated keys, which exceeds its usual limit.
     const command = this.#context.rebuildCommandOf?.(topic) ?? 'ottla connect rebuild';
     this.#postponed?.add(
       topic,

@@ -24,7 +24,7 @@ export class Tables {
     this.#writer = writer;
   }
 
-  /** Must not run in a transaction, which MySQL would commit. New columns allow null, unless they are in the key. */
+  /** Creates the table or adds missing columns, nullable unless in the key. Must not run in a transaction, which MySQL would commit. */
   async withFields(
     name: TableName,
     existing: CatalogTable | undefined,
@@ -70,7 +70,7 @@ export class Tables {
     return `${this.#writer.database.quote(name)} ${this.#writer.typeOf(schema, isKey)}`;
   }
 
-  /** Another task may make the same change at the same time. */
+  /** Runs a DDL statement. Its error is ignored if the table has the change anyway, because another task may have made it. */
   async #change(name: TableName, statement: string, isDone: (table: CatalogTable) => boolean): Promise<CatalogTable> {
     const { database } = this.#writer;
     await this.#beforeChange?.();

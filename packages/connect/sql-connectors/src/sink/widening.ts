@@ -7,7 +7,7 @@ import { roundingOf } from './rounding.ts';
 export interface Widening {
   /** The column gets the type of a new column for this schema. */
   readonly schema: Schema;
-  /** Whether a value, as it is sent to the server, needs it. Undefined if the type of the field does. */
+  /** Whether a value, as it is sent to the server, needs the wider type. Undefined if the field's type always needs it. */
   readonly isNeededBy: ((text: string) => boolean) | undefined;
 }
 
@@ -28,8 +28,8 @@ const intervalForTime: Widening = {
 };
 
 /**
- * In the order in which they are tried. `isOfTable`: the schema is that of a column in a change event. In other records, text may
- * mean a date or a number, and must not turn such a column into text.
+ * The wider types that a column may need, in the order in which they are tried. `isOfTable`: the field is a column in a change event.
+ * In other records, text may mean a date or a number, and must not turn such a column into text.
  */
 export function wideningsOf(field: Schema, column: Column, isOfTable: boolean): Widening[] {
   const stored = column.type?.schema;

@@ -1,5 +1,6 @@
 /**
- * Repeats the review and the check of the catalog. With thousands of tables they take seconds, so they run on a connection of their own
+ * Repeats the catalog's review (which tables were migrated?) and its check (are settings and tables still usable?).
+ * With thousands of tables they take seconds, so they run on a connection of their own
  * while the changes flow. The result of a review is applied between two batches.
  */
 import { ConnectConfigError } from '@ottla/connect';
@@ -41,7 +42,7 @@ class Background {
       await work();
       this.#errors = [];
     } catch (error) {
-      // A migration may hold its locks for hours.
+      // Lock timeouts (55P03) do not add up, because a migration may hold its locks for hours.
       this.#errors = codeOf(error) === '55P03' ? [error] : [...this.#errors, error];
     }
     const nowMs = this.#clock.monotonicMs();
@@ -70,13 +71,14 @@ export class CatalogMonitor {
     this.#checks = new Background(parts.context.clock);
   }
 
+  /** Requests a new review. The returned function tells whether it has been applied. */
   awaitReview(): () => boolean {
     const wanted = this.#numbers.begun + 1;
     this.#numbers.wanted = wanted;
     return () => this.#numbers.applied >= wanted;
   }
 
-  /** With `isStart`, an error among the findings is thrown. */
+  /** Checks the server and the tables, and shows the findings as warnings. With `isStart`, an error among them is thrown. */
   async check(isStart: boolean): Promise<void> {
     const { log, filter, watch, context } = this.#parts;
     this.#isCheckDue = false;

@@ -25,12 +25,12 @@ export interface Change {
   readonly source: Struct;
 }
 
-/** Rows have changed without changes in the log. */
+/** A point at which rows changed without row events in the log, as in a migration. The topic may then differ from the table. */
 export interface Gap {
   /** Default: all. An empty name stands for all tables of its schema. Tables that are not captured may be among them. */
   readonly tables?: readonly TableName[];
   readonly at: bigint;
-  /** Continues a sentence that begins with the table. */
+  /** Follows the table's name in a warning, for example "was dropped". */
   readonly reason: string;
   /** Each further change of the table has this gap too, so an automatic copy would never end the warning. */
   readonly recurs?: boolean;
@@ -76,7 +76,7 @@ type Unseen = {
   readonly later?: { readonly at: string; readonly timeMs: number };
 };
 
-/** What earlier reviews have left. */
+/** The state from earlier reviews. A review compares each table's stored shape (columns, key and so on) with the catalog. */
 export interface Watched {
   readonly tables: readonly TableName[];
   readonly shapeOf: (table: TableName) => JsonObject | undefined;
@@ -95,7 +95,7 @@ export interface Catalog {
   review(watched: Watched): Promise<Review[] | undefined>;
   /** Captured tables that may have rows which `read` has never returned, such as renamed ones. It is called after each `read`. */
   joinedTables(): Promise<TableName[]>;
-  /** Those of these columns that the shape neither has nor remembers. */
+  /** The `names` that are neither columns of the shape nor among its dropped ones. */
   unknownColumns?(names: readonly string[], shape: JsonObject | undefined): string[];
 }
 
@@ -127,7 +127,7 @@ export interface ChangeLog {
   readonly position: LogPosition;
   /** Copied rows may have the changes up to here. It is a part of `offsetOf`, so a new value must be stored with those rows. */
   readonly copiedAt?: bigint | undefined;
-  /** What `read` has met. The caller removes them. */
+  /** The gaps that `read` has found. The caller removes them from the array. */
   readonly gaps: Gap[];
   /** Set after `prepare` if the offset is that of another server: its `at` there. */
   readonly formerAt?: bigint | undefined;
@@ -139,7 +139,7 @@ export interface ChangeLog {
   prepare(offset: JsonObject | undefined): Promise<TableName[]>;
   /** Begins a transaction on `database`, before the first `read`. */
   beginSnapshot(tables: readonly TableName[]): Promise<SnapshotPoint>;
-  /** Begins one that sees all changes which `read` has returned. Undefined if that is not possible right now. */
+  /** Begins a snapshot that sees all changes which `read` has returned. Undefined if that is not possible right now. */
   tryBeginSnapshot(table: TableName): Promise<SnapshotPoint | undefined>;
   /** The field `source` for the rows of a snapshot. */
   snapshotSource(table: TableName): Struct;

@@ -29,7 +29,7 @@ import { Watch } from './watch.ts';
 
 export type SourceParts = Pick<Parts, 'filter' | 'log' | 'context' | 'encoderOf'>;
 
-/** How the changes of one form of a table are treated. */
+/** Cached facts about one definition of a table. `isJoining`: it waits for its first copy, so its changes are skipped. */
 interface Treatment {
   readonly point: SnapshotPoint | undefined;
   readonly isJoining: boolean;
@@ -43,10 +43,10 @@ export class ChangeSource implements SourceTask {
   readonly #joins: Joins;
   /** Emptied when a table begins or ends its join. */
   #treatments = new WeakMap<Table, Treatment>();
-  /** These two belong to the current batch. */
+  /** The positions to store with the current batch, and the flags to set when it is committed. */
   readonly #positions: SourcePosition[] = [];
   readonly #commits: { isDone: boolean }[] = [];
-  /** The log is not read while it is set. */
+  /** The running snapshot. The log is not read meanwhile. */
   #snapshot: Snapshot | undefined;
   #reported:
     | { readonly position: LogPosition; readonly copiedAt: bigint | undefined; readonly atMs: number }
@@ -139,13 +139,13 @@ export class ChangeSource implements SourceTask {
     const wasPublished = publishedIn(context.positions);
     for (const table of tables) watch.setTopic(table, events.claim(table), wasPublished(table));
     if (mode !== 'initial_only') await this.#monitor.reviewNow();
-    if (log.formerAt !== undefined) await this.#nameRepeats(tables, log.formerAt);
+    if (log.formerAt !== undefined) await this.#warnOfDuplicates(tables, log.formerAt);
     const uncopied = takesSnapshots(mode) ? tables.filter((table) => offsets.get(table)?.['copied'] !== true) : [];
     if (uncopied.length > 0) this.#snapshot = new Snapshot(this.#parts, uncopied, await log.beginSnapshot(uncopied));
   }
 
-  /** On another server, nothing tells which changes a snapshot had seen. With a key, repeating them does no harm. */
-  async #nameRepeats(tables: readonly TableName[], formerAt: bigint): Promise<void> {
+  /** After a change of server, changes that a snapshot had seen may be published again. That harms only tables without a key. */
+  async #warnOfDuplicates(tables: readonly TableName[], formerAt: bigint): Promise<void> {
     const { log, watch, offsets } = this.#parts;
     for (const table of tables) {
       if ((offsets.pointOf(table)?.at ?? 0n) <= formerAt || watch.warningOf(table) !== undefined) continue;
@@ -170,7 +170,7 @@ export class ChangeSource implements SourceTask {
       (await this.#parts.context.mayBeCompacted?.(this.#parts.filter.topicOf(table))) ?? false;
     for (const change of (await log.complete?.(wanted, mayBeCompacted)) ?? wanted) this.#parts.events.add(change);
     await this.#monitor.step();
-    for (const gap of log.gaps.splice(0)) this.#nameGap(gap);
+    for (const gap of log.gaps.splice(0)) this.#reportGap(gap);
   }
 
   #isWanted(change: Change): boolean {
@@ -182,15 +182,15 @@ export class ChangeSource implements SourceTask {
       this.#treatments.set(table, treatment);
     }
     if (treatment.isJoining || (treatment.point !== undefined && hasSeen(treatment.point, change))) return false;
-    if (!treatment.hasPublished) this.#adopt(table);
+    if (!treatment.hasPublished) this.#registerTable(table);
     treatment.hasPublished = true;
     if (!config['skipped.operations'].includes(op)) return true;
     if (op === 't' && deletes) watch.truncated(table);
     return false;
   }
 
-  /** Precedes the first event of each form of a table. */
-  #adopt(table: Table): void {
+  /** Called before the first event of each definition of a table. */
+  #registerTable(table: Table): void {
     const { log, watch, offsets, filter } = this.#parts;
     if (offsets.isReplaced(table)) watch.differs(table, 'was dropped and created again');
     // The table does not join, so it is new and the log has all its rows, or it is gone already.
@@ -207,8 +207,8 @@ export class ChangeSource implements SourceTask {
     return takesSnapshots(this.#parts.config['snapshot.mode']) && this.#parts.offsets.get(table) === undefined;
   }
 
-  /** A statement may spell a name in another case than the catalog. */
-  #nameGap({ tables, at, reason, recurs }: Gap): void {
+  /** Warns for each table that the gap concerns. Names are compared in lower case, because a statement may spell them differently. */
+  #reportGap({ tables, at, reason, recurs }: Gap): void {
     const { watch, offsets } = this.#parts;
     const named = tables && new Set(tables.map((table) => nameKeyOf(table).toLowerCase()));
     for (const table of watch.tables) {

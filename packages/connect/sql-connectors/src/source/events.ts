@@ -24,7 +24,7 @@ import { RowFormat } from './row-format.ts';
 interface Format {
   readonly rows: RowFormat;
   readonly envelope: StructSchema;
-  /** By column; undefined if none is masked. */
+  /** The mask of each column; undefined if none is masked. */
   readonly masks: readonly ReturnType<Filter['maskOf']>[] | undefined;
 }
 
@@ -84,7 +84,7 @@ export class Events {
     this.#sourceSchema = { type: 'struct', name: `io.debezium.connector.${log.connector}.Source`, fields };
   }
 
-  /** A new key becomes a delete and a create, so that each key has its whole history in one partition. */
+  /** Adds an event. An update of the key becomes a delete and a create, so that each key has its whole history in one partition. */
   add(event: Event): void {
     const format = this.#formatOf(event);
     const { op } = event;
@@ -140,7 +140,7 @@ export class Events {
     return { topic: rows.topic, key: rows.keyOf([]), keySchema: rows.keySchema, value, valueSchema: envelope };
   }
 
-  /** Throws if the topic of the table is that of another. */
+  /** Returns the table's topic. Throws if another table already uses it. */
   claim(table: TableName): string {
     const topic = this.#filter.topicOf(table);
     const owner = this.#owners.get(topic) ?? table;
@@ -206,7 +206,10 @@ export class Events {
   }
 }
 
-/** It has the schema of the table's keys, which a registry demands. Its values are unlikely, because a later row with them would replace the event. */
+/**
+ * The key of a TRUNCATE event in a compacted topic. It has the schema of the table's keys, as a registry demands. Its values are
+ * unlikely, because compaction would replace the event with a later row that has them.
+ */
 function truncateKeyOf(rows: RowFormat): ConnectRecord['compactionKey'] {
   const { keySchema } = rows;
   if (keySchema === undefined) return undefined;

@@ -17,7 +17,7 @@ export class Joins {
   readonly #parts: Parts;
   readonly #recopies: Recopies;
   readonly #gate: CopyGate;
-  /** By `nameKeyOf`. */
+  /** The tables that wait for their first copy, by `nameKeyOf`. */
   readonly #waiting = new Map<string, { readonly table: TableName }>();
   /** A waiting table that has passed the gate. */
   #next: { readonly table: TableName; readonly isCommitted: () => boolean } | undefined;
@@ -65,7 +65,7 @@ export class Joins {
     return result;
   }
 
-  /** False if the table is locked. */
+  /** Starts the copy. Returns its snapshot, true if it is copied in chunks or the table is gone, or false to try again later. */
   async #begin(table: TableName): Promise<Snapshot | boolean> {
     const { log, offsets } = this.#parts;
     const way = await log.access.unlessLocked(table, async () => {
@@ -92,7 +92,7 @@ export class Joins {
     try {
       return batches !== undefined && (await batches.next()).done !== true;
     } catch (error) {
-      // The sweep of the copy meets this record too, and warns of it.
+      // An unreadable record is still a record. The copy reads the topic too, and warns of it then.
       if (codeOf(error) === 'CONNECT_DATA') return true;
       throw error;
     } finally {

@@ -50,10 +50,10 @@ export class PollingSource implements SourceTask {
   readonly #offsets = new Map<string, JsonObject>();
   readonly #formats = new Map<string, { readonly shape: string; readonly format: RowFormat }>();
   readonly #checkDueMs = new Map<string, number>();
-  /** By table: takes the warning about row security back. */
-  readonly #hidden = new Map<string, () => void>();
+  /** By table, the function that retracts its warning about row security. */
+  readonly #rowSecurityWarnings = new Map<string, () => void>();
   #unread: Unread[] = [];
-  /** Precedes the first table of a round. */
+  /** The wait for open transactions, before the first table of a polling round is read. */
   #wait: TransactionWait | undefined;
   #reading: Reading | undefined;
   #nextRoundMs = 0;
@@ -82,7 +82,7 @@ export class PollingSource implements SourceTask {
     if (isSame || !(isUnique || scan.isDone)) return { records };
     const name = fullName(scan.table);
     // Hidden rows before the position are not read when they become visible, so the warning lasts as long as the position.
-    const warning = this.#hidden.has(name)
+    const warning = this.#rowSecurityWarnings.has(name)
       ? `${name} was read under row security, so its topic may lack rows. When the user sees them all, delete the connector's offsets to read it again ${resetCommands}.`
       : stored;
     const offset = warning === undefined ? scan.offset : { ...scan.offset, warning };
@@ -138,7 +138,7 @@ export class PollingSource implements SourceTask {
     return unread;
   }
 
-  /** It also shows the warnings about the table. */
+  /** The scan options that select the table's unread rows. Also shows the warnings about the table. */
   async #newRowsOf(table: CatalogTable): Promise<ScanOptions> {
     const config = this.#config;
     const database = this.#database;
@@ -172,18 +172,18 @@ export class PollingSource implements SourceTask {
     };
   }
 
-  /** A policy may be meant to choose the rows, so the visible ones are read. */
+  /** Shows or retracts the warning about row security. It is no error, because the policy may be meant to select the rows. */
   #showHidden(table: TableName, warning: string | undefined): void {
     const stored = this.#offsetOf(table)?.['warning'];
     if (typeof stored === 'string') warn(this.#context, stored);
-    if (warning !== undefined) this.#hidden.set(fullName(table), warn(this.#context, warning));
+    if (warning !== undefined) this.#rowSecurityWarnings.set(fullName(table), warn(this.#context, warning));
     else {
-      this.#hidden.get(fullName(table))?.();
-      this.#hidden.delete(fullName(table));
+      this.#rowSecurityWarnings.get(fullName(table))?.();
+      this.#rowSecurityWarnings.delete(fullName(table));
     }
   }
 
-  /** Converters cache by the identity of a schema, so it stays while the table does. */
+  /** Reuses the format while the table is unchanged, because converters cache by the identity of a schema. */
   #formatOf({ table }: TableScan): RowFormat {
     const [shape, known] = [JSON.stringify(table), this.#formats.get(fullName(table))];
     if (known?.shape === shape) return known.format;
@@ -226,7 +226,7 @@ function waitsForTransactions(config: PollingConfig): boolean {
   return config.mode !== 'bulk' && config['wait.for.transactions'];
 }
 
-/** A query counts as a view. */
+/** Describes a table, or the configured query as if it were a view. */
 async function describe(config: PollingConfig, database: Database, name: TableName): Promise<CatalogTable | undefined> {
   const from = `(${config.query.replace(/;\s*$/, '')}\n) as polled`;
   const ofQuery = async (): Promise<CatalogTable> => {
@@ -293,7 +293,7 @@ function topicClashes(config: PollingConfig, tables: readonly TableName[]): Refu
   return clashesOf(tables, topicOf, 'Read one with another connector and topic.prefix.');
 }
 
-/** The key of the table separates rows with equal timestamps. */
+/** The columns by which rows are read. In mode `timestamp`, the table's key orders rows with equal timestamps. */
 function orderOf(config: PollingConfig, database: Database, table: CatalogTable): string[] {
   const column = (setting: 'timestamp.column.name' | 'incrementing.column.name', fallback?: string): string => {
     const name = config[setting] === '' ? (fallback ?? '') : config[setting];

@@ -26,7 +26,7 @@ export interface RecopyParts extends Omit<SweepParts, 'query'> {
   readonly rowsMax: number;
   /** Whether delete events are published. */
   readonly deletes: boolean;
-  /** The result tells whether the current batch is committed. The topics then have all keys that were published so far. */
+  /** The returned function tells whether the current batch is committed. The topics then have all keys that were published so far. */
   readonly awaitCommit: () => () => boolean;
 }
 
@@ -67,7 +67,7 @@ export function publicationObstacleOf(log: ChangeLog, table: TableName): string 
 interface DeleteLimit {
   /** Of the keys in the topic. */
   readonly percentMax: number;
-  /** Whether more vanished keys make it do nothing. Otherwise it leaves them, and copies the rows. */
+  /** Whether the whole copy is refused if more keys have vanished. Otherwise they stay in the topic, and the rows are copied. */
   readonly refuses: boolean;
   /** The sentence that explains how to delete them all the same. */
   readonly advice: string;
@@ -78,13 +78,13 @@ export class Recopy {
   progress: Progress;
   /** Rows and keys that the database was asked for. */
   rowsRead = 0;
-  /** Why it was refused, if a further right of the user or a change of the publication would help. */
+  /** Why the copy was refused, if a privilege or a change of the publication would help. */
   obstacle: string | undefined;
   isGone = false;
   readonly #parts: RecopyParts;
   readonly #limit: DeleteLimit;
   #sweep: Sweep | undefined;
-  /** The keys that the limit has allowed to delete. Undefined while they are counted. */
+  /** How many keys may be deleted. Undefined during the pass that only counts them. */
   #allowedKeys: number | undefined;
   /** The counts that were above the limit. */
   readonly #excessCounts: number[] = [];
@@ -139,7 +139,7 @@ export class Recopy {
         state: 'refused',
         message: `${shown} has no key that orders its rows. Give it a primary key of numbers, text or times, or delete the connector's offsets to copy all tables again ${resetCommands}.`,
       });
-    // The last key means nothing in another type, so the copy then begins again.
+    // If the key's type has changed, the stored position is meaningless, so the copy starts again.
     const keyTypes = columnsNamed(catalog, catalog.key)
       .map(({ sqlType }) => sqlType)
       .join();
@@ -177,18 +177,18 @@ export class Recopy {
     }
     // More keys may vanish after the count, as by a TRUNCATE.
     if (allowed !== undefined && sweep.expectedCount > allowed)
-      return this.#decide(catalog, sweep, sweep.expectedCount);
+      return this.#applyDeleteLimit(catalog, sweep, sweep.expectedCount);
     const before = sweep.count;
     const isDone = await sweep.step();
     if (allowed !== undefined) this.#set({ deleted: this.progress.deleted + sweep.count - before });
     if (!isDone) return true;
     await this.close();
     if (allowed === undefined && !sweep.hasFailedQuery && sweep.count + sweep.formerCount > 0)
-      return this.#decide(catalog, sweep, sweep.count, sweep.formerCount);
+      return this.#applyDeleteLimit(catalog, sweep, sweep.count, sweep.formerCount);
     return this.#set({ state: 'copying', message: sweep.problem ?? null });
   }
 
-  async #decide(catalog: CatalogTable, sweep: Sweep, keys: number, formerKeys = 0): Promise<true> {
+  async #applyDeleteLimit(catalog: CatalogTable, sweep: Sweep, keys: number, formerKeys = 0): Promise<true> {
     const { refuses, advice } = this.#limit;
     const writer = await sweep.hiddenWriter();
     const percentMax = writer === undefined ? this.#limit.percentMax : 0;

@@ -16,7 +16,7 @@ interface Copy {
   readonly scan: TableScan;
   readonly source: Struct;
   readonly point: SnapshotPoint;
-  /** Precedes a new copy, because the topic may have the rows of an earlier one. */
+  /** Finds keys that an earlier copy left in the topic and that the table no longer has. It runs before the rows are read. */
   sweep: Sweep | undefined;
 }
 
@@ -35,7 +35,7 @@ export class Snapshot {
     this.#point = point;
   }
 
-  /** Whether a task could not resume behind the rows so far. */
+  /** Whether the rows so far must be committed together with later ones, because a table without a key cannot resume. */
   get continues(): boolean {
     return this.#copy?.scan.table.key.length === 0;
   }
@@ -58,7 +58,7 @@ export class Snapshot {
     await this.#copy?.sweep?.close();
   }
 
-  /** Undefined if the table was dropped or cannot be read. */
+  /** Starts the copy of one table. Undefined if it was dropped or cannot be read. */
   async #begin(name: TableName): Promise<Copy | undefined> {
     const { log, offsets, config, context, rowsMax, deletes } = this.#parts;
     const table = await log.database.describe(name);
@@ -107,7 +107,7 @@ export class Snapshot {
     if (count > 0) context.logger.warn('vanished rows were deleted', { table: fullName(table), rows: count });
   }
 
-  /** A failed statement would end PostgreSQL's transaction. */
+  /** Runs a query in a savepoint, because a failed statement would abort PostgreSQL's whole transaction. */
   readonly #query = async (text: string, values: readonly Raw[]): Promise<Raw[][]> => {
     const { database } = this.#parts.log;
     await database.query('savepoint sweep');

@@ -1,4 +1,7 @@
-/** Finds the keys of a topic that its table does not have, and publishes a delete event for each. A copy of the table must follow. */
+/**
+ * Finds the keys of a topic that its table no longer has (vanished keys), and publishes a delete event for each. A copy of the table must
+ * follow. Keys from before the table's key was changed (former keys) get a tombstone.
+ */
 import { messageOf } from '@ottla/base';
 import {
   type ConnectRecord,
@@ -35,16 +38,16 @@ export interface SweepParts {
   readonly heals: boolean;
   /** The keys are only counted, because they may be those of another writer. */
   readonly isDry?: boolean;
-  /** Undefined: ask again later. */
+  /** Queries the table. Undefined if that is not possible right now, so the caller tries again later. */
   readonly query: (text: string, values: readonly Raw[]) => Promise<Raw[][] | undefined>;
 }
 
 export class Sweep {
-  /** The vanished keys so far. */
+  /** The number of vanished keys so far. */
   count = 0;
-  /** The keys of a former form so far. Each gets a tombstone, because the copy publishes its row under another key. */
+  /** The number of former keys so far. Each gets a tombstone, because the copy publishes its row under another key. */
   formerCount = 0;
-  /** Why keys may have stayed. */
+  /** A warning if the sweep has ended early, so that vanished keys may remain in the topic. */
   problem: string | undefined;
   /** Whether the server has refused a key. PostgreSQL then accepts no further query in that transaction. */
   hasFailedQuery = false;
@@ -62,13 +65,13 @@ export class Sweep {
     Pick<PublishedRecord, 'key' | 'keySchema'> & { readonly present: Struct | undefined }
   >();
   /** The ids of those present keys for which the topic has no later record. */
-  readonly #inherited = new Set<string>();
+  readonly #presentKeysToCheck = new Set<string>();
   /** The other sources whose records show their origin. */
   readonly #otherSources = new Set<string>();
   #isDone = false;
   #unchecked: (readonly [string, Struct])[] = [];
   /** Whether the unchecked keys have vanished before. They are checked again, because their rows may have come back meanwhile. */
-  #isFinal = false;
+  #isSecondCheck = false;
   #keysMax = sweptKeysMax;
 
   /** `table` has the columns of the events. */
@@ -89,7 +92,7 @@ export class Sweep {
 
   /** `count` with the keys that the next steps delete, unless their rows have come back. */
   get expectedCount(): number {
-    return this.count + (this.#isFinal ? this.#unchecked.length : 0);
+    return this.count + (this.#isSecondCheck ? this.#unchecked.length : 0);
   }
 
   /** Does a little of the work. Returns whether all is done. */
@@ -98,12 +101,12 @@ export class Sweep {
     try {
       const hasRoom = this.#vanished.size < vanishedKeysMax;
       if (this.#unchecked.length > 0) await this.#check();
-      else if (hasRoom && this.#former.size < vanishedKeysMax && (await this.#read())) this.#isFinal = false;
+      else if (hasRoom && this.#former.size < vanishedKeysMax && (await this.#read())) this.#isSecondCheck = false;
       else if (hasRoom && this.#former.size > 0) this.#retire();
       else if (this.#vanished.size === 0) this.#isDone = true;
       else {
         this.#unchecked = [...this.#vanished];
-        this.#isFinal = true;
+        this.#isSecondCheck = true;
         this.#vanished.clear();
       }
       return this.#isDone;
@@ -128,7 +131,7 @@ export class Sweep {
     await this.#batches?.return?.();
   }
 
-  /** False at the end of the topic. */
+  /** Reads the next batch of the topic, and queues its keys for a check. False at the end of the topic. */
   async #read(): Promise<boolean> {
     const next = await this.#batches?.next();
     if (next === undefined || next.done === true) return false;
@@ -146,7 +149,7 @@ export class Sweep {
       if (!isStruct(given)) throw new DataError('the topic has rows without a key, which cannot be deleted.');
       const key = inPresentUnits(given, keySchema, this.#key);
       const id = this.#idOf(key);
-      this.#inherited.delete(id);
+      this.#presentKeysToCheck.delete(id);
       this.#vanished.delete(id);
       if (isDeleted) live.delete(id);
       else live.set(id, key);
@@ -160,15 +163,15 @@ export class Sweep {
     const id = JSON.stringify([Object.keys(key as Struct), comparableOf(key)]);
     const earlier = this.#former.get(id)?.present;
     const present = isDeleted ? undefined : presentKeyOf(record, this.#key);
-    if (earlier !== undefined) this.#inherited.delete(this.#idOf(earlier));
-    if (present !== undefined) this.#inherited.add(this.#idOf(present));
+    if (earlier !== undefined) this.#presentKeysToCheck.delete(this.#idOf(earlier));
+    if (present !== undefined) this.#presentKeysToCheck.add(this.#idOf(present));
     if (isDeleted) this.#former.delete(id);
     else this.#former.set(id, { key, keySchema, present });
   }
 
-  /** A sink ignores the tombstones, and knows the rows by their present keys. So those are checked like the keys of the topic. */
+  /** Publishes tombstones for former keys. A sink knows those rows by their present keys, so these are checked against the table too. */
   #retire(): void {
-    this.#isFinal = false;
+    this.#isSecondCheck = false;
     const source = this.#parts.log.snapshotSource(this.#table);
     let count = 0;
     for (const [id, { key, keySchema, present }] of this.#former) {
@@ -177,7 +180,7 @@ export class Sweep {
       this.formerCount++;
       if (this.#parts.isDry !== true)
         this.#parts.events.retire({ topic: this.#sample.topic, key, keySchema }, present !== undefined, source);
-      if (present !== undefined && this.#inherited.delete(this.#idOf(present)))
+      if (present !== undefined && this.#presentKeysToCheck.delete(this.#idOf(present)))
         this.#unchecked.push([this.#idOf(present), present]);
     }
   }
@@ -222,7 +225,7 @@ export class Sweep {
       ),
     );
     for (const [id, key] of keys.filter(([one]) => !found.has(one)))
-      if (this.#isFinal) this.#publish(key);
+      if (this.#isSecondCheck) this.#publish(key);
       else this.#vanished.set(id, key);
     this.#unchecked = this.#unchecked.slice(keys.length);
   }
@@ -245,7 +248,7 @@ function isDelete(value: unknown): boolean {
   return 'op' in value && isStruct(value['source']) ? value['op'] === 'd' : value['__deleted'] === 'true';
 }
 
-/** Such a key would not be found in its table. */
+/** Whether events lose precision of this column, so that a published key would not be found in the table. */
 function isInexact({ sqlType, type, tickMs = 1 }: Column): boolean {
   if (/^(float|interval|time with time zone|bit varying)/.test(sqlType)) return true;
   if (type?.schema.type === 'float64') return !sqlType.startsWith('double');

@@ -14,7 +14,7 @@ export class TableOffsets {
     this.#store = store;
   }
 
-  /** Deletes the positions of all other tables, because a table that is captured again later must be copied again. */
+  /** Loads the captured tables' positions. It deletes the others, because a table that is captured again must be copied again. */
   load(positions: readonly SourcePosition[], captured: readonly TableName[]): void {
     const tables = new Map(captured.map((table) => [nameKeyOf(table), table]));
     for (const { partition, offset } of positions) {
@@ -40,7 +40,7 @@ export class TableOffsets {
     return this.hasName(table) && this.#entries.get(nameKeyOf(table))?.id !== table.id;
   }
 
-  /** A snapshot also makes the earlier changes of a dropped table with its name obsolete, so the id does not count. */
+  /** Where in the log the table was copied. The id is ignored, since the copy also supersedes a dropped table with the same name. */
   pointOf(table: TableName): SnapshotPoint | undefined {
     const { since, unseen } = this.#entries.get(nameKeyOf(table))?.offset ?? {};
     if (typeof since !== 'string') return undefined;

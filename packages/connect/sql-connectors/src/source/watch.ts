@@ -1,4 +1,4 @@
-/** The warnings of a change source. One about a table whose topic differs from it is stored, until the table is copied again. */
+/** Keeps a change source's warnings and each table's shape. A warning that a topic differs from its table is stored until a new copy. */
 
 import { counted, shellWord } from '@ottla/base';
 import {
@@ -19,7 +19,7 @@ type Stored = {
   readonly topic?: string;
   readonly shape?: JsonObject;
   readonly warning?: string;
-  /** Whether a copy of the table ends the warning, and the source may make it unasked. */
+  /** Whether a new copy of the table would end the warning, and the source may start it automatically. */
   readonly isDue?: boolean;
   /** The table has left the catalog or the publication, and its topic still has its rows. */
   readonly isGone?: boolean;
@@ -41,6 +41,7 @@ interface WatchParts {
   readonly filter: Pick<Filter, 'hasTable'>;
   readonly context: PluginContext & Pick<SourceContext, 'positions'>;
   readonly store: (position: SourcePosition) => void;
+  /** Whether the source copies tables again by itself. */
   readonly heals: boolean;
 }
 
@@ -138,7 +139,10 @@ export class Watch {
     return this.#due.has(this.#entryOf(table).table);
   }
 
-  /** `reason` continues a sentence that begins with the table. A reason that `recurs` causes no automatic copy, and hides none that does. */
+  /**
+   * Warns that the topic differs from the table. `reason` follows the table's name, as in "was truncated". If it `recurs`, a copy would
+   * not help, so none is scheduled, and a warning that has scheduled one stays.
+   */
   differs(table: TableName, reason: string, recurs = false): void {
     if (!recurs || !this.isDue(table)) this.#advise(table, `${fullName(table)} ${reason}, ${notShown}`, !recurs);
   }
@@ -148,7 +152,7 @@ export class Watch {
     this.differs(table, 'was truncated');
   }
 
-  /** For a copy that begins. A later `TRUNCATE` is left to the next copy. */
+  /** Reads and clears the flag when a copy begins. A later `TRUNCATE` is left to the next copy. */
   takeTruncated(table: TableName): boolean {
     const isTruncated = this.#stored(table).isTruncated === true;
     this.#set(table, { isTruncated: undefined });
@@ -163,7 +167,7 @@ export class Watch {
     );
   }
 
-  /** Rows from before a new key may still come when the copy for that key is due already. */
+  /** Warns that changes without a key were left out, unless a copy is due. They may be from before the table got its key. */
   lostKeylessRows(table: TableName): void {
     const problem = `Changes of ${fullName(table)} were left out, because they have no key and its topic is compacted. Give the table a primary key.`;
     if (!this.isDue(table)) this.#advise(table, problem, false);

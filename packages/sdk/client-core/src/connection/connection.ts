@@ -40,9 +40,9 @@ export class Connection {
   readonly channels: Channels;
   readonly #callMetadata: ReadonlyMap<string, string>;
   readonly #login: ClientLogin | undefined;
-  #learned: readonly ServerAddress[] = [];
+  #learnedNodes: readonly ServerAddress[] = [];
   /** The first server is random, so that clients with the same list do not all use the same one. */
-  #turn: number;
+  #serverIndex: number;
   #hasCheckedVersion = false;
   #closed = false;
   readonly #openCalls: OpenCalls;
@@ -64,7 +64,7 @@ export class Connection {
       this.#login = credentials && new ClientLogin(credentials, platform, settings.requestTimeoutMs);
     const rpc = shared ?? withLogin(withTls(platform.rpc, settings.tls), this.#login);
     this.channels = new Channels(rpc, settings, platform, options);
-    this.#turn = platform.randomness.uint32() % settings.bootstrapServers.length;
+    this.#serverIndex = platform.randomness.uint32() % settings.bootstrapServers.length;
     this.#callMetadata = new Map([['ottla-client-id', settings.clientId]]);
   }
 
@@ -100,7 +100,7 @@ export class Connection {
     return response;
   }
 
-  /** The oldest supported node has no version in its metadata, like all older ones. */
+  /** Asks for the version if the metadata has none, as with both the oldest supported node and all unsupported ones. */
   async #checkVersion(): Promise<void> {
     const { version } = await this.readAny(clusterService.describeCluster, {}, 'the version of the cluster');
     checkNodeVersion(version);
@@ -110,7 +110,7 @@ export class Connection {
   /** Sets the nodes of the cluster, according to its metadata. */
   learn(nodes: readonly ServerAddress[]): void {
     // Any node may serve the calls that go to these addresses.
-    this.#learned = nodes.map(({ host, port }) => ({ host, port }));
+    this.#learnedNodes = nodes.map(({ host, port }) => ({ host, port }));
     this.channels.keepOnly([...nodes, ...this.settings.bootstrapServers]);
   }
 
@@ -122,10 +122,10 @@ export class Connection {
     this.settings.shared?.avoid(node);
     const servers = this.#servers;
     const isIt = (): boolean => {
-      const next = servers[this.#turn % servers.length];
+      const next = servers[this.#serverIndex % servers.length];
       return next?.host === node.host && next.port === node.port;
     };
-    for (let tried = 0; tried < servers.length && isIt(); tried += 1) this.#turn += 1;
+    for (let tried = 0; tried < servers.length && isIt(); tried += 1) this.#serverIndex += 1;
   }
 
   /**
@@ -168,14 +168,14 @@ export class Connection {
     let mayHaveTakenEffect = false;
     let refusals = 0;
     for (let attempt = 1; ; ) {
-      const server = servers[this.#turn % servers.length];
+      const server = servers[this.#serverIndex % servers.length];
       if (server === undefined) throw new ClosedError(`${about}: no server address is known`);
       const isLast = attempt >= attempts;
       const timeoutMs = isLast ? requestTimeoutMs : doubledMs(responseMsMax, requestTimeoutMs, attempt);
       try {
         const response = await this.#call(server, method, request, timeoutMs);
         if (!isNotHere(response)) return response;
-        this.#turn += 1;
+        this.#serverIndex += 1;
         if (attempt >= Math.min(attempts, servers.length) || this.#closed) return response;
       } catch (thrown) {
         // The nodes of a standby respond at once, so an attempt goes through all of them without a pause.
@@ -229,7 +229,7 @@ export class Connection {
   }
 
   get #servers(): readonly ServerAddress[] {
-    const learned = this.#learned.length > 0 ? this.#learned : (this.settings.shared?.nodes ?? []);
+    const learned = this.#learnedNodes.length > 0 ? this.#learnedNodes : (this.settings.shared?.nodes ?? []);
     return [...learned, ...this.settings.bootstrapServers];
   }
 

@@ -46,7 +46,7 @@ export class FirstContact {
     this.#timer?.cancel();
   }
 
-  /** With one timer, a program that blocks its own event loop for two seconds would warn before it has read the response. */
+  /** Warns after three short timers. With one long timer, a program that blocks its event loop would warn before reading the response. */
   #step(step: number): Timer {
     const { timers, logger } = this.#platform;
     return timers.after(firstContactStepMs, () => {
@@ -61,7 +61,7 @@ export class FirstContact {
     });
   }
 
-  /** The first call may be slow at a healthy node, as the creation of many topics is. The hooks of the channel see the result. */
+  /** Sends a health check, because the first call may be slow even at a healthy node. The channel's hooks see the result. */
   #probe(): void {
     for (const channel of this.#tried.values())
       channel

@@ -43,7 +43,7 @@ export type OpensStream<Request, Response> = (
  * After a failure it is idle again. Draining keeps the order of requests, which a producer's sequence numbers need.
  */
 export class RequestStream<Request extends Correlated, Response extends Correlated> {
-  readonly #opens: OpensStream<Request, Response>;
+  readonly #openStream: OpensStream<Request, Response>;
   readonly #timers: Timers;
   readonly #metadata: ReadonlyMap<string, string>;
   /** Allows the stream to read byte strings later. It does nothing, because the response shows that they were read. */
@@ -60,8 +60,8 @@ export class RequestStream<Request extends Correlated, Response extends Correlat
   #streamNumber = 0;
   #nextId = 1;
   #writable = true;
-  #drained: (() => void) | undefined;
-  readonly #over: (() => void) | undefined;
+  #onWritable: (() => void) | undefined;
+  readonly #onStreamEnd: (() => void) | undefined;
 
   constructor(
     opens: OpensStream<Request, Response>,
@@ -87,11 +87,11 @@ export class RequestStream<Request extends Correlated, Response extends Correlat
       readonly budget?: StreamBudgetOptions<Request> | undefined;
     },
   ) {
-    this.#opens = opens;
+    this.#openStream = opens;
     this.#timers = options.timers;
     this.#metadata = new Map([['ottla-client-id', options.clientId]]);
-    this.#drained = options.drained;
-    this.#over = options.over;
+    this.#onWritable = options.drained;
+    this.#onStreamEnd = options.over;
     this.#budget = new StreamBudget(options.budget);
     this.#bytesOf = options.budget?.bytesOf;
     this.#onRequestRead = options.lendsRequests === true ? () => undefined : undefined;
@@ -184,15 +184,15 @@ export class RequestStream<Request extends Correlated, Response extends Correlat
       if (number !== this.#streamNumber) return;
       if (!error.isUnprocessed && classifyFailure(error).kind === 'broken') this.#budget.broke();
       this.#fail(error, mayHaveBegun);
-      this.#over?.();
+      this.#onStreamEnd?.();
     };
-    return this.#opens(
+    return this.#openStream(
       {
         message: (response) => this.#received(response),
         drained: () => {
           if (number !== this.#streamNumber) return;
           this.#writable = true;
-          this.#drained?.();
+          this.#onWritable?.();
         },
         ended: () => ends(new RpcError('unavailable', 'the server ended the stream'), !this.#endsWhenDrained),
         failed: (error) => ends(error),

@@ -15,12 +15,12 @@ export interface StreamBudgetOptions<Request> {
    * others are always limited, because a single reset would reach the application.
    */
   readonly applies: 'always' | 'afterBreak';
-  /** Only for a stream whose responses are always small. */
+  /** Whether the stream may move to a connection for uploads. Only for a stream whose responses are always small. */
   readonly mayUpload?: boolean;
 }
 
 export class StreamBudget {
-  /** On the current stream. acknowledged <= sent. */
+  /** The bytes that were sent and acknowledged on the current stream. acknowledged <= sent. */
   #sentBytes = 0;
   #acknowledgedBytes = 0;
   /** The number of streams that are still limited, including the current one. */
@@ -59,13 +59,13 @@ export class StreamBudget {
     this.#acknowledgedBytes += bytes;
   }
 
-  /** The stream failed, and the client did not cause that. Sizes are estimates, so only twice the limit rules out a proxy. */
+  /** Limits the next streams if this one broke near a proxy's limit. Sizes are estimates, so only twice the limit rules that out. */
   broke(): void {
     if (this.#sentBytes > limitedStreamBytesMax && this.#acknowledgedBytes < 2 * limitedStreamBytesMax)
       this.#limitedStreams = Math.max(this.#limitedStreams, limitedStreamsMax + 1);
   }
 
-  /** The stream has ended for any reason but draining. A node at `max.connections` rejects a second connection, but still serves the first. */
+  /** Returns to the shared connection if an upload ended without a response. A node at `max.connections` rejects a second one. */
   failed(): void {
     if (this.#upload !== 'current' || this.#sentBytes === 0 || this.#acknowledgedBytes > 0) return;
     this.#upload = 'possible';

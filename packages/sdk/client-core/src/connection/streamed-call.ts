@@ -56,13 +56,13 @@ class Incoming<Request, Response> {
   readonly #connection: Connection;
   readonly #stream: RpcStream<Request>;
   readonly #responses: Response[] = [];
-  #over: RpcError | undefined;
+  #endError: RpcError | undefined;
   #wake: () => void = () => undefined;
 
   constructor(connection: Connection, server: ServerAddress, { method, request }: StreamedCall<Request, Response>) {
     this.#connection = connection;
     const fail = (error: RpcError): void => {
-      this.#over ??= error;
+      this.#endError ??= error;
       this.#wake();
     };
     this.#stream = connection.channels.to(server).open(
@@ -89,11 +89,11 @@ class Incoming<Request, Response> {
     for (;;) {
       const response = this.#responses.shift();
       if (response !== undefined) return response;
-      if (this.#over !== undefined) throw this.#over;
+      if (this.#endError !== undefined) throw this.#endError;
       this.#stream.resume();
       await new Promise<void>((resolve) => {
         const timer = timers.after(requestTimeoutMs, () => {
-          this.#over ??= new RpcError('deadlineExceeded', `nothing was received within ${requestTimeoutMs} ms`);
+          this.#endError ??= new RpcError('deadlineExceeded', `nothing was received within ${requestTimeoutMs} ms`);
           resolve();
         });
         this.#wake = () => {
@@ -105,6 +105,6 @@ class Incoming<Request, Response> {
   }
 
   close(): void {
-    if (this.#over === undefined) this.#stream.abort(new RpcError('cancelled', 'the response is no longer needed'));
+    if (this.#endError === undefined) this.#stream.abort(new RpcError('cancelled', 'the response is no longer needed'));
   }
 }

@@ -35,7 +35,7 @@ export class MetadataView {
   #fetchedAtMs = -Infinity;
   #refreshing: Promise<void> | undefined;
   #failure: Error | undefined;
-  #again: Promise<void> | undefined;
+  #queuedRefresh: Promise<void> | undefined;
 
   constructor(connection: Connection, options: MetadataViewOptions) {
     this.#connection = connection;
@@ -82,11 +82,11 @@ export class MetadataView {
   /** Requests the metadata. A call during a request waits for the next one. Rejects with a client error. */
   refresh(): Promise<void> {
     if (this.#refreshing === undefined) return (this.#refreshing = this.#run());
-    this.#again ??= this.#refreshing.then(ignore, ignore).then(() => {
-      this.#again = undefined;
+    this.#queuedRefresh ??= this.#refreshing.then(ignore, ignore).then(() => {
+      this.#queuedRefresh = undefined;
       return this.refresh();
     });
-    return this.#again;
+    return this.#queuedRefresh;
   }
 
   async #run(): Promise<void> {

@@ -16,7 +16,7 @@ export interface BatchSteps {
   setAside(rows: readonly Row[], reason: string): Promise<void>;
 }
 
-/** Rows of one topic keep their order, and no row passes a rejected one with its topic and key. */
+/** Splits a rejected batch until the bad rows are found. A topic's rows keep their order, and none passes a rejected one with its key. */
 export async function publishBatch(batch: readonly Row[], steps: BatchSteps): Promise<void> {
   const blockedKeys = new Set<string | undefined>();
   // A row that was rejected before would probably abort the transaction of the new ones. The batch has no later row with its key.
@@ -39,7 +39,7 @@ export async function publishBatch(batch: readonly Row[], steps: BatchSteps): Pr
   }
 }
 
-/** Empty if the rejection applies to each of the rows. */
+/** The smaller parts to try after a rejection. Empty if the rejection applies to each of the rows. */
 function split(rows: readonly Row[], { isOfTopic, suspects }: Rejection): Row[][] {
   if (suspects !== undefined) return splitAround(rows, suspects);
   const topics = [...new Set(rows.map(({ topic }) => topic))];

@@ -27,7 +27,7 @@ export class Destinations {
     this.#connection = new Connection(resolveClientOptions(options), platformOf(options));
   }
 
-  /** Resolves when the topics of all rows exist. */
+  /** Converts rows to records. Resolves when all their topics exist. */
   async recordsOf(rows: readonly Row[]): Promise<RowRecord[]> {
     if (this.#queues.size + this.#topics.size > destinationsMax) await this.forget();
     const contents = rows.map(contentOf);
@@ -46,7 +46,7 @@ export class Destinations {
     });
   }
 
-  /** False also if no node responds. */
+  /** Whether the cluster reports that the topic does not exist. False if no node responds. */
   isMissing(topic: string): Promise<boolean> {
     return this.#readTopic(topic, false).then(
       () => false,
@@ -77,7 +77,7 @@ export class Destinations {
     return queue;
   }
 
-  /** The relay's producer creates no topics, because it would give a deleted queue the default retention. */
+  /** Checks or creates a plain record's topic. The relay's producer does not, since it would give a deleted queue the default retention. */
   #ensureTopic(name: string, { createsTopic = false }: OutboxDestination): Promise<void> {
     const id = `${name} ${createsTopic}`;
     const ensured = this.#topics.get(id) ?? this.#readTopic(name, createsTopic);

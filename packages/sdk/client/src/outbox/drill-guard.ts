@@ -1,6 +1,6 @@
 /**
- * Keeps a process in a drill from changing the outbox of production. Its relay would delete rows that it has published only to the drill, and the
- * end of the drill discards those records. The rows that it adds would be published by the primary.
+ * Keeps a process in a drill from changing the outbox of production. A drill opens the standby to clients as a test, and discards their
+ * records at its end. A relay there would delete rows that production never gets, and the primary would publish the rows of the test.
  */
 import { isError, messageOf } from '@ottla/base';
 import {
@@ -37,7 +37,7 @@ interface Refusal {
 const refusalReasons = new WeakMap<object, string>();
 
 export class DrillGuard {
-  /** An `Admin` with the addresses of both sites would ask the standby while the primary is silent. */
+  /** A plain connection, because an `Admin` with the addresses of both sites would ask the standby while the primary is silent. */
   readonly #connection: Connection;
   /** The result of the latest check. An insert cannot wait for a new one, because it must precede the caller's commit. */
   #latest: Check = { number: 0, site: 'primary' };
@@ -67,7 +67,7 @@ export class DrillGuard {
     return (await this.#check(keys, identity)) === 'standby' || this.#latest.refusal !== undefined;
   }
 
-  /** Needs neither the database nor the keys, and sends nothing outside a drill. */
+  /** Checks whether the drill has ended. Needs neither the database nor the keys, and sends nothing outside a drill. */
   async checkForEnd(): Promise<void> {
     const before = this.#latest;
     if (before.site === 'drill' && (await this.#readSite()) === 'standby' && this.#latest === before)
@@ -125,7 +125,7 @@ export class DrillGuard {
   }
 }
 
-/** A database and its copy share one report, so a command in it could allow the wrong one. */
+/** An error's message without the command that allows a database. A database and its copy share a report, so it may be the wrong one. */
 export function withoutPermission(error: unknown): string {
   const reason = isError(error) ? refusalReasons.get(error) : undefined;
   if (reason === undefined) return messageOf(error);
@@ -145,7 +145,7 @@ function siteOf({ inDrill, notPrimary }: DescribeClusterResponse): Site {
   return notPrimary === true ? 'standby' : 'primary';
 }
 
-/** A database that was refused stays so, even if it has both a new id and a new server. */
+/** Refuses a database that is, or may be, that of production. Once refused, it stays so, even with a new id and a new server. */
 async function refusalOf(
   keys: Coordination,
   identity: TableIdentity,

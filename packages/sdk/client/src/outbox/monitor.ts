@@ -34,7 +34,7 @@ export class Monitor {
   /** The identity under which this process reports. */
   #identity: TableIdentity;
   #latestIdentity: TableIdentity;
-  /** The tables before they were created again, until their report is deleted. */
+  /** The table's previous identity after it has got a new one, until its report is deleted. */
   #replaced: TableIdentity | undefined;
   #isRelay = false;
   /** The last failure of this process's relay, until it has worked again. */
@@ -68,7 +68,7 @@ export class Monitor {
   }
 
   elected(identity: TableIdentity): void {
-    this.#follow(identity);
+    this.#adoptIdentity(identity);
     this.#isRelay = true;
     this.checkSoon();
   }
@@ -110,7 +110,7 @@ export class Monitor {
     }
   }
 
-  /** After `run`. An empty outbox that was closed needs no relay, so it leaves no report. */
+  /** Writes the last report, after `run` has ended. An empty outbox needs no relay, so its report is deleted. */
   async finish(): Promise<void> {
     const { table, coordination, cluster } = this.#parts;
     const backlog = await table.backlog(await cluster());
@@ -173,7 +173,7 @@ export class Monitor {
     this.#replaced = undefined;
     if (this.#isRelay || this.#hasNewError) await this.#report(backlog);
     else if ((backlog?.oldestSeconds ?? 0) >= stuckSeconds) {
-      this.#follow(await table.open());
+      this.#adoptIdentity(await table.open());
       await this.#report(backlog);
     }
     if (backlog === undefined) return;
@@ -230,7 +230,7 @@ export class Monitor {
     if (report !== stored) await coordination().put(path, report);
   }
 
-  #follow(identity: TableIdentity): void {
+  #adoptIdentity(identity: TableIdentity): void {
     if (identity.id !== this.#identity.id) this.#replaced = this.#identity;
     this.#identity = identity;
     this.#latestIdentity = identity;

@@ -233,7 +233,7 @@ export class Outbox {
       throw new RequestFailedError(`${subject}, behind a rejected row with its key; "ottla doctor" shows what to do`);
   }
 
-  /** False also if the database does not respond, because a job that never used the outbox must not depend on it. */
+  /** Whether the job is still in the table. False if the database is silent: a job that never used the outbox must not depend on it. */
   async #findsRow(job: JobName, timeoutMs: number): Promise<boolean> {
     const { table, identity } = this.#parts;
     try {
@@ -258,7 +258,7 @@ export class Outbox {
     return this.#coordination;
   }
 
-  /** The id is kept in a key, because a standby has the keys of its primary, and must publish the rows that were added for it. */
+  /** The cluster id that labels new rows. It is kept in a key, which a standby copies, so that it can publish its primary's rows. */
   async #readCluster(): Promise<string> {
     const path = `/${clusterName}/cluster`;
     for (;;) {

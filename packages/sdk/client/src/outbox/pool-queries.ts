@@ -7,7 +7,7 @@ import { TimedOutError, within } from '@ottla/client-core';
 import { stepMsMax } from './limits.ts';
 import type { OutboxSettings } from './options.ts';
 
-/** The view has only the beginning of a long statement. */
+/** The processes that block a statement. It matches by prefix, because `pg_stat_activity` truncates long statements. */
 const blockersSql = `select unnest(pg_blocking_pids(pid))::text as pid from pg_stat_activity
   where wait_event_type = 'Lock' and datname = current_database() and starts_with($1, query)`;
 
@@ -51,7 +51,7 @@ export class PoolQueries {
     }
   }
 
-  /** Throws while it waits for a lock. Otherwise it is given up, because a broken connection may never respond. */
+  /** Throws if a timed-out statement still waits for a lock. Otherwise that one is ignored, since a broken connection may never respond. */
   async #checkUnfinished(): Promise<void> {
     if (this.#unfinished === undefined) return;
     const { pool, schema } = this.#settings;

@@ -46,7 +46,7 @@ export class Publisher {
   readonly #markers: KeyedTopic<Marker>;
   readonly #destinations: Destinations;
   readonly #rules: TopicRules;
-  #last: { readonly position: number; readonly lifeId: string } | undefined;
+  #lastMarker: { readonly position: number; readonly lifeId: string } | undefined;
 
   constructor(options: ClientOptions, outboxId: string) {
     this.#options = options;
@@ -73,7 +73,7 @@ export class Publisher {
     await this.#ensureMarkerTopic();
     await this.#producer.initTransactions();
     const marker = await this.#markers.last(this.#outboxId);
-    this.#last = marker;
+    this.#lastMarker = marker;
     return marker?.value.map(([seq, id]) => ({ seq, id })) ?? [];
   }
 
@@ -92,8 +92,8 @@ export class Publisher {
     const transaction = await this.#producer.beginTransaction();
     const marker = await this.#markers.append(this.#outboxId, [{ value: rows.map(({ seq, id }) => [seq, id]) }], {
       transaction,
-      expected: this.#last?.position ?? null,
-      lifeId: this.#last?.lifeId,
+      expected: this.#lastMarker?.position ?? null,
+      lifeId: this.#lastMarker?.lifeId,
     });
     try {
       await this.#whileTopicsExist(transaction.sendMany(records));
@@ -103,7 +103,7 @@ export class Publisher {
       return this.#rejectionOf(error, topicErrors);
     }
     await transaction.commit();
-    this.#last = marker;
+    this.#lastMarker = marker;
     return undefined;
   }
 
@@ -117,7 +117,7 @@ export class Publisher {
     ]);
   }
 
-  /** A producer retries the batches of a deleted topic for its whole timeout, and the rows of all other topics would wait. */
+  /** Awaits the send, but fails early if a topic was deleted. The producer would retry until its timeout, and hold up all other rows. */
   async #whileTopicsExist(sending: Promise<unknown>): Promise<void> {
     const { timers } = platformOf(this.#options);
     const sent = sending.then(() => true);

@@ -47,7 +47,7 @@ export class Relay {
   #publisher: Publisher | undefined;
   /** Set while this process waits for the lock of that identity. */
   #candidacy: { readonly id: string; readonly withdrawal: AbortController } | undefined;
-  /** Since the last batch that was handled. */
+  /** The number of failures since the last batch that was handled. */
   #failures = 0;
 
   constructor(parts: RelayParts) {
@@ -68,7 +68,7 @@ export class Relay {
     this.#alarm.ring();
   }
 
-  /** The lock of a former identity may never become free, because the relay of another database holds it. */
+  /** Stops waiting for the lock if the table has a new identity. The relay of another database may hold the old one for ever. */
   follow({ id }: TableIdentity): void {
     if (this.#candidacy?.id !== id) this.#candidacy?.withdrawal.abort();
   }

@@ -1,4 +1,4 @@
-/** Applies a node's response to the state of a partition, and returns what else must be done. */
+/** Applies one partition's part of a fetch response to its state, and tells the fetcher what else to do. */
 import { ErrorCode, errorByCode } from '@ottla/base';
 import { CorruptBatchError, errorOfItem, OffsetOutOfRangeError } from '@ottla/client-core';
 import type { EpochEndOffset, FetchPartitionResult } from '@ottla/rpc';
@@ -8,26 +8,26 @@ import type { FailureMoment, PartitionState } from './partition-state.ts';
 
 /** Records that the application has received are no longer in the log. */
 export interface Truncation extends TopicPartition {
-  /** The position before. */
+  /** The consumer's position before the truncation was noticed. */
   readonly position: number;
-  /** The first offset with another record, where the consumer continues. */
+  /** The first offset at which the log differs from what was read. The consumer continues there. */
   readonly continuesAt: number;
 }
 
-/** The necessary next steps. */
+/** What the fetcher must do after the response. */
 export interface ResponseEffect {
   readonly refreshMetadata: boolean;
   readonly truncation?: Truncation | undefined;
-  /** The node does not know the current leader, so its metadata may be old. */
+  /** The node knows no leader, so it may be cut off from the cluster. The client should ask another node for metadata. */
   readonly isCutOff?: boolean;
 }
 
-const nothing: ResponseEffect = { refreshMetadata: false };
+const noEffect: ResponseEffect = { refreshMetadata: false };
 
 export function applyResponse(
   state: PartitionState,
   result: FetchPartitionResult,
-  known: FailureMoment & {
+  context: FailureMoment & {
     readonly settings: ConsumerSettings;
     /** Whether the metadata has an address of this node. */
     readonly hasAddress?: (nodeId: number) => boolean;
@@ -36,49 +36,52 @@ export function applyResponse(
   if (result.error === undefined) {
     state.responded();
     if (result.preferredReplica !== undefined) {
-      if (known.hasAddress?.(result.preferredReplica) === false) {
-        // The node has returned since the last refresh.
-        state.notBeforeMs = known.nowMs + known.settings.retryBackoffMs;
+      if (context.hasAddress?.(result.preferredReplica) === false) {
+        // Our metadata has no address for the preferred replica, for example because it was offline at the last refresh.
+        state.notBeforeMs = context.nowMs + context.settings.retryBackoffMs;
         return { refreshMetadata: true };
       }
-      state.nearest = { nodeId: result.preferredReplica, untilMs: known.nowMs + known.settings.metadataMaxAgeMs };
-      return nothing;
+      state.nearest = { nodeId: result.preferredReplica, untilMs: context.nowMs + context.settings.metadataMaxAgeMs };
+      return noEffect;
     }
     if (result.divergingEpoch !== undefined) {
-      state.notBeforeMs = known.nowMs + known.settings.retryBackoffMs;
-      return { ...nothing, truncation: diverged(state, result.divergingEpoch, known.settings.autoOffsetReset) };
+      state.notBeforeMs = context.nowMs + context.settings.retryBackoffMs;
+      return {
+        ...noEffect,
+        truncation: handleDivergence(state, result.divergingEpoch, context.settings.autoOffsetReset),
+      };
     }
     state.highWatermark = result.highWatermark;
-    state.readableEndOffset = known.settings.readCommitted ? result.lastStableOffset : result.highWatermark;
+    state.readableEndOffset = context.settings.readCommitted ? result.lastStableOffset : result.highWatermark;
     state.reader.push(result.batches, result.abortedTransactions);
-    return nothing;
+    return noEffect;
   }
   if (result.error.code === ErrorCode.OFFSET_OUT_OF_RANGE) {
-    state.notBeforeMs = known.nowMs + known.settings.retryBackoffMs;
-    outOfRange(state, known.settings.autoOffsetReset);
-    return nothing;
+    state.notBeforeMs = context.nowMs + context.settings.retryBackoffMs;
+    handleOutOfRange(state, context.settings.autoOffsetReset);
+    return noEffect;
   }
   if (result.error.code === ErrorCode.CORRUPT_MESSAGE) {
-    state.notBeforeMs = known.nowMs + known.settings.retryBackoffMs;
-    damaged(state, result.error.message);
-    return nothing;
+    state.notBeforeMs = context.nowMs + context.settings.retryBackoffMs;
+    reportCorruption(state, result.error.message);
+    return noEffect;
   }
   if (result.error.code === ErrorCode.NOT_LEADER_OR_FOLLOWER && result.currentLeader === undefined) {
-    // There are no new records at this node. The consumer stays there if the other nodes know no other leader.
+    // This node cannot serve the partition and knows no leader. Ask another node for metadata, and fetch from the leader it reports.
     state.nearest = undefined;
-    state.notBeforeMs = known.nowMs + known.settings.retryBackoffMs;
+    state.notBeforeMs = context.nowMs + context.settings.retryBackoffMs;
     return { refreshMetadata: true, isCutOff: true };
   }
   if (result.error.code === ErrorCode.UNKNOWN_TOPIC_ID) state.isTopicGone = true;
   const error = errorOfItem(result.error, `reading ${state.topic}-${state.partition}`);
-  state.failed(error.message, known);
+  state.failed(error.message, context);
   if (error.retriable) return { refreshMetadata: errorByCode(result.error.code)?.refreshMetadata ?? false };
   state.problem = error;
-  return nothing;
+  return noEffect;
 }
 
 /** The node cannot read the records in its log. A retry does not help. */
-function damaged(state: PartitionState, reason: string): void {
+function reportCorruption(state: PartitionState, reason: string): void {
   // Buffered records before the damage are returned first.
   if (state.reader.position < state.reader.endOffset) return;
   const { topic, partition, reader } = state;
@@ -93,7 +96,7 @@ function damaged(state: PartitionState, reason: string): void {
  * The log and the fetched records are equal only up to `endOffset` (KIP-320). A replica without the later records became the leader in
  * an unclean election. Its new records from `endOffset` on must not be skipped, so that is the new position.
  */
-function diverged(
+function handleDivergence(
   state: PartitionState,
   { epoch, endOffset }: EpochEndOffset,
   policy: ConsumerSettings['autoOffsetReset'],
@@ -101,7 +104,7 @@ function diverged(
   const { topic, partition, topicId, reader } = state;
   const { position } = reader;
   if (endOffset >= position) {
-    // Only buffered records are concerned. They are fetched again.
+    // The application has not received any of the lost records. Drop the buffer, and fetch again from the position.
     state.setPosition(position, topicId, epoch);
     return undefined;
   }
@@ -117,8 +120,8 @@ function diverged(
   return undefined;
 }
 
-/** The log does not contain the position (any more). A change of the leader never changes the position. */
-function outOfRange(state: PartitionState, policy: ConsumerSettings['autoOffsetReset']): void {
+/** The position is outside the log, as after retention. Remembers it, so that the skipped offsets can be reported. */
+function handleOutOfRange(state: PartitionState, policy: ConsumerSettings['autoOffsetReset']): void {
   const { position } = state.reader;
   reset(state, policy, `${state.topic}-${state.partition} has no offset ${position}`);
   if (state.startAt === 'policy') state.missedFrom = position;
@@ -133,7 +136,7 @@ export function applyNewTopic(state: PartitionState, policy: ConsumerSettings['a
   reset(state, policy, `the topic ${topic} was deleted and created again, so ${location} is another record`);
 }
 
-/** Only this function changes a position without a call of the application. */
+/** Discards an invalid position, so that the fetcher looks up a new one by `autoOffsetReset`. With `none`, `poll` fails instead. */
 function reset(state: PartitionState, policy: ConsumerSettings['autoOffsetReset'], why: string): void {
   const { topic, partition, reader } = state;
   // Buffered records before the gap are returned first.

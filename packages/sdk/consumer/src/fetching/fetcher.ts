@@ -65,7 +65,7 @@ export class Fetcher {
   #heldBytes = 0;
   /** The bytes that have arrived since the readers last released their responses. */
   #receivedBytes = 0;
-  #served = 0;
+  #lastServedSequence = 0;
   #scheduled = false;
   #refreshing = false;
   #timer: Timer | undefined;
@@ -77,13 +77,13 @@ export class Fetcher {
     this.#late = new LateResponses(parts.connection, parts.metadata, () => this.#refresh());
   }
 
-  /** Something has changed: checks all partitions after the current turn. */
+  /** Schedules a check of all partitions for after the current turn of the event loop. */
   wake(): void {
     if (this.#scheduled || this.#closed) return;
     this.#scheduled = true;
     this.#parts.connection.platform.timers.soon(() => {
       this.#scheduled = false;
-      this.#turn();
+      this.#sendDueRequests();
     });
   }
 
@@ -107,7 +107,7 @@ export class Fetcher {
     return this.#parts.connection.platform.clock.monotonicMs();
   }
 
-  #turn(): void {
+  #sendDueRequests(): void {
     if (this.#closed) return;
     const nowMs = this.#nowMs();
     const plan = new FetchPlan(nowMs, this.#parts.metadata.isStale());
@@ -117,7 +117,7 @@ export class Fetcher {
     for (const { paused, reader } of states) if (!paused) this.#heldBytes += reader.bufferedBytes;
     for (const state of states) {
       const hasRoom = this.#heldBytes < this.#settings.prefetchBytes;
-      if (!this.#wantsPosition(state) && !(this.#wants(state) && hasRoom)) continue;
+      if (!this.#wantsPosition(state) && !(this.#wantsRecords(state) && hasRoom)) continue;
       if (plan.mustPause(state)) continue;
       const leader = this.#leaderOf(state);
       if (leader !== undefined && this.#isInOldTopic(state)) this.#leaveOldTopic(state);
@@ -128,7 +128,7 @@ export class Fetcher {
       }
     }
     for (const node of plan.nodes()) {
-      if (node.unpositioned.length > 0) this.#resolve(node.address, node.unpositioned);
+      if (node.unpositioned.length > 0) this.#lookUpPositions(node.address, node.unpositioned);
       if (node.positioned.length > 0) this.#fetch(node);
     }
     if (plan.needsMetadata) this.#refresh();
@@ -140,7 +140,7 @@ export class Fetcher {
     return this.#startOf(state) !== undefined;
   }
 
-  #wants(state: PartitionState): boolean {
+  #wantsRecords(state: PartitionState): boolean {
     if (state.paused || state.isHeld || state.request !== undefined || state.startAt !== undefined) return false;
     return state.problem === undefined && state.reader.bufferedBytes < this.#settings.maxPartitionFetchBytes;
   }
@@ -151,7 +151,7 @@ export class Fetcher {
     return leaderOf(this.#parts.metadata.view, topic, partition);
   }
 
-  /** The follower that the leader has named, if its time is not over and it is active. Otherwise the leader. */
+  /** The node to fetch from: the preferred read replica, if that choice has not expired and its address is known, or else the leader. */
   #nearestTo({ nearest, startAt }: PartitionState, leader: LeaderView): LeaderView {
     if (nearest === undefined || startAt !== undefined || nearest.untilMs <= this.#nowMs()) return leader;
     const address = this.#parts.metadata.view.nodes.get(nearest.nodeId);
@@ -187,7 +187,7 @@ export class Fetcher {
     const isKnown = view.topics.has(topic) || view.problems.has(topic);
     if (!isKnown && failure === undefined) return;
     const error = isKnown ? leaderlessError(view, topic, partition) : isClusterUnusable(failure) ? failure : undefined;
-    state.failed(error?.message ?? failure?.message ?? '', this.#moment());
+    state.failed(error?.message ?? failure?.message ?? '', this.#failureContext());
     if (error === undefined || error.retriable) return;
     state.problem = error;
     this.#parts.arrived();
@@ -197,7 +197,9 @@ export class Fetcher {
     this.#timer?.cancel();
     this.#timer = undefined;
     if (Number.isFinite(atMs))
-      this.#timer = this.#parts.connection.platform.timers.after(Math.max(0, atMs - nowMs), () => this.#turn());
+      this.#timer = this.#parts.connection.platform.timers.after(Math.max(0, atMs - nowMs), () =>
+        this.#sendDueRequests(),
+      );
   }
 
   #fetch({ nodeId, address, positioned: states }: NodePlan): void {
@@ -219,7 +221,7 @@ export class Fetcher {
         this.#late.ended(request);
         if (this.#closed) return;
         this.#parts.connection.platform.logger.debug('consumer.fetch.failed', { reason: error.message });
-        const moment = this.#moment();
+        const moment = this.#failureContext();
         const reported = errorOfRpc(error, 'fetch');
         for (const { state } of requested.filter(settle)) {
           state.failed(error.message, moment);
@@ -283,7 +285,7 @@ export class Fetcher {
     const results = new Map(response.partitions.map((result) => [partitionKey(result), result]));
     const { nodes } = this.#parts.metadata.view;
     const hasAddress = (nodeId: number): boolean => nodes.has(nodeId);
-    const known = { ...this.#moment(), settings: this.#settings, hasAddress };
+    const known = { ...this.#failureContext(), settings: this.#settings, hasAddress };
     let refresh = false;
     let hasBacklog = false;
     for (const { state, topicId } of requested.filter(settle)) {
@@ -295,7 +297,7 @@ export class Fetcher {
         const { endOffset } = state.reader;
         const { refreshMetadata, truncation, isCutOff } = applyResponse(state, result, known);
         if (state.reader.endOffset > endOffset) {
-          state.lastServed = ++this.#served;
+          state.lastServed = ++this.#lastServedSequence;
           hasBacklog ||= state.reader.endOffset < state.readableEndOffset;
         }
         refresh ||= refreshMetadata;
@@ -313,7 +315,7 @@ export class Fetcher {
     }
   }
 
-  /** So the responses in memory are at most the latest ones with twice `prefetchBytes`. Records that are read in time are not copied. */
+  /** After each `prefetchBytes` received, readers copy their old unread bytes, so that the responses around them can be freed. */
   #releaseResponses({ partitions }: FetchResponse): void {
     for (const { batches } of partitions) this.#receivedBytes += batches.length;
     if (this.#receivedBytes < this.#settings.prefetchBytes) return;
@@ -327,11 +329,11 @@ export class Fetcher {
    */
   #fetchAhead(): void {
     const { timers } = this.#parts.connection.platform;
-    timers.next(() => this.#turn());
+    timers.next(() => this.#sendDueRequests());
     timers.soon(() => this.#parts.arrived());
   }
 
-  #moment(): FailureMoment {
+  #failureContext(): FailureMoment {
     const chance = this.#parts.connection.platform.randomness.uint32() / 2 ** 32;
     const { view } = this.#parts.metadata;
     const responsible: FailureMoment['nodesOf'] = ({ topic, partition }) => nodesOf(view, topic, partition);
@@ -362,7 +364,7 @@ export class Fetcher {
   }
 
   /** Asks a leader for the start of partitions without a position. */
-  #resolve(address: ServerAddress, states: readonly PartitionState[]): void {
+  #lookUpPositions(address: ServerAddress, states: readonly PartitionState[]): void {
     const requested = this.#requested(states);
     const questions = states.map((state): OffsetQuestion => {
       const { topic, partition } = state;
@@ -372,14 +374,18 @@ export class Fetcher {
       this.#parts.connection.platform.timers,
       this.#parts.offsets.once(address, questions).then((results) => {
         if (this.#closed) return;
-        for (const [index, one] of requested.entries()) if (settle(one)) this.#resolved(one, results[index]);
+        for (const [index, one] of requested.entries())
+          if (settle(one)) this.#applyLookedUpPosition(one, results[index]);
         this.#parts.arrived();
         this.wake();
       }),
     );
   }
 
-  #resolved({ state, topicId }: Requested, outcome: LeaderResult<ListOffsetsPartitionResult> | undefined): void {
+  #applyLookedUpPosition(
+    { state, topicId }: Requested,
+    outcome: LeaderResult<ListOffsetsPartitionResult> | undefined,
+  ): void {
     if (outcome === undefined) return;
     if (outcome.ok) {
       state.responded();
@@ -393,7 +399,7 @@ export class Fetcher {
       return;
     }
     const { error } = outcome;
-    state.failed(error.message, this.#moment());
+    state.failed(error.message, this.#failureContext());
     if (!error.retriable) state.problem = error;
     else this.#refresh();
   }

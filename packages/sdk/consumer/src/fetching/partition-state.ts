@@ -48,7 +48,7 @@ export class PartitionState {
   isTopicGone = false;
   /** The fetch or look-up in flight for the current position. Responses to other requests are ignored. */
   request: object | undefined;
-  /** Which of the consumer's results last brought it records. A node fills a response in order, so the lowest is requested first. */
+  /** Rises each time the partition gets records. A node fills a response in order, so the partition with the lowest is listed first. */
   lastServed = 0;
   paused = false;
   /** The topic was created again. Nothing is read until the group assigns the new one. */
@@ -76,7 +76,7 @@ export class PartitionState {
   /** The follower from which the leader lets this consumer read, until this time on the monotonic clock. */
   nearest: { readonly nodeId: number; readonly untilMs: number } | undefined;
   /** The position to commit until the new one is known. */
-  #meanwhile: ReadPosition | undefined;
+  #positionDuringLookUp: ReadPosition | undefined;
 
   constructor(topicPartition: TopicPartition, ports: ReaderPorts) {
     this.topic = topicPartition.topic;
@@ -86,7 +86,7 @@ export class PartitionState {
 
   /** The position behind all records that have left the buffer. */
   get position(): ReadPosition | undefined {
-    if (this.startAt !== undefined) return this.#meanwhile;
+    if (this.startAt !== undefined) return this.#positionDuringLookUp;
     const { topic, partition, reader } = this;
     return { topic, partition, offset: reader.position, leaderEpoch: reader.positionEpoch };
   }
@@ -113,7 +113,7 @@ export class PartitionState {
     this.reader.seek(offset, leaderEpoch);
   }
 
-  /** The leader responds. */
+  /** Clears the failures after a successful response. */
   responded(): void {
     this.failures = 0;
     this.fault = undefined;
@@ -131,7 +131,7 @@ export class PartitionState {
 
   /** Discards the position. */
   lose(startAt: StartAt, meanwhile?: ReadPosition): void {
-    this.#meanwhile = meanwhile;
+    this.#positionDuringLookUp = meanwhile;
     this.request = undefined;
     this.unreadableEndOffset = undefined;
     this.startAt = startAt;

@@ -41,7 +41,7 @@ export class ConsumerGroup {
     this.handover = new Handover({ ...parts, coordinator, commits: this.commits }, settings);
     const suspend = (isSuspended: boolean): void => {
       this.#isSuspended = isSuspended;
-      this.#want(this.#isWanted);
+      this.#setTopicFilter(this.#isWanted);
       parts.changed();
     };
     this.membership = new Membership({ ...parts, coordinator, handover: this.handover, suspend }, settings);
@@ -70,7 +70,7 @@ export class ConsumerGroup {
     this.#isSubscribed = true;
     // A member must not commit partitions that the application had assigned itself. They may belong to other members.
     assignment.end(assignment.owners.filter(({ terms }) => terms === undefined));
-    this.#want(subscription.matches);
+    this.#setTopicFilter(subscription.matches);
     this.commits.start();
     this.handover.subscribe(subscription);
     this.membership.subscribe();
@@ -84,7 +84,7 @@ export class ConsumerGroup {
     detach(
       this.#parts.connection.platform.timers,
       this.handover.restore(added).then(() => {
-        // The next consumer would find another end of the log.
+        // Commit the start now. Otherwise the next consumer would look up a later end of the log, and skip records.
         if (added.length > 0 && this.#parts.settings.autoOffsetReset === 'latest') this.commits.soon();
       }),
     );
@@ -94,18 +94,18 @@ export class ConsumerGroup {
   unsubscribe(timeoutMs?: number): Promise<void> {
     if (!this.#isSubscribed) return this.#leaving;
     this.#isSubscribed = false;
-    this.#want(() => false);
+    this.#setTopicFilter(() => false);
     this.commits.stop();
-    this.#leaving = this.#inTime(this.#parts.assignment.owners, this.membership.leave(), timeoutMs);
+    this.#leaving = this.#releaseWithTimeout(this.#parts.assignment.owners, this.membership.leave(), timeoutMs);
     return this.#leaving;
   }
 
-  /** The same, also for partitions that the application has assigned itself. */
+  /** Like `unsubscribe`, but also releases the partitions that the application has assigned itself. */
   async close(timeoutMs?: number): Promise<void> {
     const own = this.#parts.assignment.owners.filter(({ terms }) => terms === undefined);
     this.commits.stop();
     const left = Promise.all([
-      this.#isSubscribed || this.#inTime(own, this.handover.release(own), timeoutMs),
+      this.#isSubscribed || this.#releaseWithTimeout(own, this.handover.release(own), timeoutMs),
       this.unsubscribe(timeoutMs),
     ]);
     const { timers } = this.#parts.connection.platform;
@@ -114,13 +114,17 @@ export class ConsumerGroup {
     this.membership.close();
   }
 
-  #want(isWanted: (topic: string) => boolean): void {
+  #setTopicFilter(isWanted: (topic: string) => boolean): void {
     this.#isWanted = isWanted;
     this.#parts.assignment.want(this.#isSuspended ? () => false : isWanted);
   }
 
   /** Handlers that take longer than the timeout, or than a request, are given up, so the next member processes their records again. */
-  async #inTime(owners: readonly Ownership[], releasing: Promise<void>, timeoutMs: number | undefined): Promise<void> {
+  async #releaseWithTimeout(
+    owners: readonly Ownership[],
+    releasing: Promise<void>,
+    timeoutMs: number | undefined,
+  ): Promise<void> {
     const { connection, assignment, changed } = this.#parts;
     const { timers } = connection.platform;
     const handlersMs = timeoutMs ?? connection.settings.requestTimeoutMs;

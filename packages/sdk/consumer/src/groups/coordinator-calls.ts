@@ -55,18 +55,18 @@ export class CoordinatorCalls {
   readonly #connection: Connection;
   readonly #groupId: string;
   #address: ServerAddress | undefined;
-  #turn: number;
+  #bootstrapIndex: number;
 
   constructor(connection: Connection, groupId: string) {
     this.#connection = connection;
     this.#groupId = groupId;
-    this.#turn = connection.platform.randomness.uint32();
+    this.#bootstrapIndex = connection.platform.randomness.uint32();
   }
 
   /** The coordinator, or a node that knows it. */
   get address(): ServerAddress {
     const { bootstrapServers } = this.#connection.settings;
-    return this.#address ?? (bootstrapServers[this.#turn % bootstrapServers.length] as ServerAddress);
+    return this.#address ?? (bootstrapServers[this.#bootstrapIndex % bootstrapServers.length] as ServerAddress);
   }
 
   /** A node has named the coordinator. */
@@ -77,10 +77,10 @@ export class CoordinatorCalls {
   /** The coordinator does not respond. The next request goes to another node. */
   lost(): void {
     this.#address = undefined;
-    this.#turn += 1;
+    this.#bootstrapIndex += 1;
   }
 
-  /** Both functions are called for each attempt, because the epoch of a member changes, and partitions move. */
+  /** Commits with retries. Both callbacks run for each attempt, because the epoch of a member changes, and partitions move. */
   async commit(offsets: () => readonly SentOffset[], committer: () => Committer, timeoutMs: number): Promise<void> {
     const make = (): CommitOffsetsRequest => ({
       groupId: this.#groupId,
@@ -132,7 +132,7 @@ export class CoordinatorCalls {
       try {
         const response = await this.#connection.callAt(requested, method, make(), about, responseMsMax);
         const failures = response.offsets.filter((item) => item.error !== undefined);
-        // The error of a topic that does not exist counts only if the others have none.
+        // Report an unknown topic only if no partition has a different error.
         const failed =
           failures.find(({ error: { code = 0 } = {} }) => !unknownTopics.has(errorByCode(code)?.name)) ?? failures[0];
         if (response.coordinator === undefined && failed?.error === undefined) return response;
@@ -143,7 +143,7 @@ export class CoordinatorCalls {
           problem === undefined
             ? new TimedOutError(`${about}: the coordinator has moved`)
             : errorOfItem(problem, `${about}: ${topic}-${partition}`);
-        // The coordinator is known now.
+        // Follow the first redirect without a backoff.
         if (response.coordinator !== undefined && attempts === 1) continue;
       } catch (thrown) {
         error = thrown as OttlaClientError;

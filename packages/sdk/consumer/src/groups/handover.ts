@@ -81,8 +81,8 @@ export class Handover {
   }
 
   /**
-   * Continues assigned partitions at their committed offsets. Without these, nothing is read, because records could be skipped. Only
-   * partitions whose position the application sets meanwhile do not wait.
+   * Sets partitions to their committed offsets. A partition is not read until its offset is fetched, because records could be
+   * skipped. A seek by the application ends that wait.
    */
   restore(owners: readonly Ownership[]): Promise<void> {
     const isWanted = (): boolean => !this.#parts.connection.isClosed;
@@ -154,14 +154,14 @@ export class Handover {
     }
   }
 
-  /** Commits the finished records. A start at the end of the log is repeated, because no other member can find it again. */
+  /** Commits the finished records. Retries while a start at `latest` is uncommitted, because the next member would find a later end. */
   async #commit(owners: readonly Ownership[], isMember: () => boolean): Promise<void> {
     const { connection, commits } = this.#parts;
     while (!(await commits.finished()) && isMember() && owners.some(({ awaitsCommit }) => awaitsCommit))
       await wait(connection.platform.timers, connection.settings.retryBackoffMaxMs);
   }
 
-  /** With manual commits, only the application may store the start. */
+  /** With manual commits, a start at `latest` is not stored automatically. Warns that a restart would then skip records. */
   #warnOfUnstoredStart(owners: readonly Ownership[]): void {
     const { connection, settings } = this.#parts;
     if (this.#settings.enableAutoCommit || settings.autoOffsetReset !== 'latest') return;

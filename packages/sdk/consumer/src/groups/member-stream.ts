@@ -34,7 +34,7 @@ export interface MemberStreamEvents {
 const fencing: ReadonlySet<number> = new Set([ErrorCode.UNKNOWN_MEMBER_ID, ErrorCode.FENCED_MEMBER_EPOCH]);
 
 /** Errors which show that the node that had this member's stream no longer coordinates the group. */
-const succession: ReadonlySet<number | undefined> = new Set([
+const coordinatorChangeCodes: ReadonlySet<number | undefined> = new Set([
   ErrorCode.NOT_COORDINATOR,
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
@@ -49,8 +49,8 @@ export class MemberStream {
   readonly #reconnect: ReconnectWatch;
   #stream: RpcStream<JoinRequest> | undefined;
   #hasStreamResponded = false;
-  /** The last stream that the member has ended in order. A silent node never ends its side, so it is aborted later. */
-  #ended: RpcStream<JoinRequest> | undefined;
+  /** The last stream that the member has ended gracefully. A silent node never ends its side, so it is aborted later. */
+  #halfClosedStream: RpcStream<JoinRequest> | undefined;
   /** The node to which the stream was opened. */
   #streamAddress = '';
   #timer: Timer | undefined;
@@ -64,7 +64,7 @@ export class MemberStream {
   /** When the first request without a response was sent. */
   #waitsSinceMs: number | undefined;
   #failures = 0;
-  /** Since when another member has the name of this one. */
+  /** Since when the coordinator has reported that another member has this `groupInstanceId`. */
   #nameTakenSinceMs: number | undefined;
   #leaving: Leaving | undefined;
 
@@ -93,7 +93,7 @@ export class MemberStream {
       this.#expire();
       return;
     }
-    // The number is the time at which the request is sent.
+    // The correlation id is the send time, so a response tells when its heartbeat was sent.
     this.#lastId = Math.max(this.#lastId + 1, Math.floor(nowMs));
     this.#waitsSinceMs ??= nowMs;
     this.#reconnect.wait();
@@ -148,14 +148,14 @@ export class MemberStream {
       {
         message: (response) => {
           if (this.#stream !== stream) return;
-          // After a pause of the process, old responses come first.
+          // After a pause of the process, a buffered response may be read before the timer notices that the session has expired.
           if (this.isExpired()) this.#expire();
           else this.#responded(address, response);
         },
         drained: () => undefined,
         ended: () => over('the server ended the stream'),
         failed: ({ kafkaCode: code, message }) => {
-          if (this.#stream === stream && succession.has(code)) this.#reconnect.coordinatorGone();
+          if (this.#stream === stream && coordinatorChangeCodes.has(code)) this.#reconnect.coordinatorGone();
           if (code !== ErrorCode.SASL_AUTHENTICATION_FAILED) over(message);
           else if (this.#stream === stream) this.#failed({ code, message });
         },
@@ -198,10 +198,10 @@ export class MemberStream {
     const isTaken = item.code === ErrorCode.UNRELEASED_INSTANCE_ID;
     const advice = isTaken ? ' Each consumer of a group needs its own groupInstanceId.' : '';
     const error = errorOfItem({ ...item, message: `${item.message}${advice}` }, 'membership');
-    if (succession.has(item.code)) this.#reconnect.coordinatorGone();
+    if (coordinatorChangeCodes.has(item.code)) this.#reconnect.coordinatorGone();
     if (fencing.has(item.code)) {
       this.#expire(error.message);
-    } else if (error.retriable || (isTaken && this.#mayBeReleased(error))) {
+    } else if (error.retriable || (isTaken && this.#shouldWaitForInstanceId(error))) {
       this.#disconnected(error.message);
     } else {
       this.#nameTakenSinceMs = undefined;
@@ -212,7 +212,7 @@ export class MemberStream {
   }
 
   /** After a crash, the coordinator keeps the name of a static member until the old session has timed out. */
-  #mayBeReleased({ message }: OttlaClientError): boolean {
+  #shouldWaitForInstanceId({ message }: OttlaClientError): boolean {
     const { platform, settings } = this.#connection;
     if (this.#nameTakenSinceMs === undefined) platform.logger.warn('consumer.group.name.taken', { reason: message });
     this.#nameTakenSinceMs ??= this.#nowMs();
@@ -242,18 +242,18 @@ export class MemberStream {
     this.#replaceStream(reason);
   }
 
-  /** Ends the stream in order, because the coordinator would take an abort for a crash. */
+  /** Ends the stream gracefully and opens another, because the coordinator would take an abort for a crash. */
   #replaceStream(reason: string): void {
     this.#abortEnded();
-    this.#ended = this.#stream;
+    this.#halfClosedStream = this.#stream;
     this.#stream = undefined;
-    this.#ended?.end();
+    this.#halfClosedStream?.end();
     this.#disconnected(reason, 0);
   }
 
   #abortEnded(): void {
-    this.#ended?.abort(new RpcError('cancelled', 'the stream is no longer needed'));
-    this.#ended = undefined;
+    this.#halfClosedStream?.abort(new RpcError('cancelled', 'the stream is no longer needed'));
+    this.#halfClosedStream = undefined;
   }
 
   #endSession(): void {

@@ -22,7 +22,7 @@ export interface MembershipParts {
   readonly coordinator: CoordinatorCalls;
   readonly assignment: Assignment;
   readonly handover: Handover;
-  /** No more records may start, or they may again. */
+  /** Suspends or resumes the delivery of records. */
   readonly suspend: (isSuspended: boolean) => void;
   /** A waiting `poll` must check again. */
   readonly changed: () => void;
@@ -38,7 +38,7 @@ export class Membership {
   /** Why the coordinator does not accept this member. */
   #refusal: OttlaClientError | undefined;
   #leaving: Promise<void> = Promise.resolve();
-  #outside: (() => void)[] = [];
+  #leaveWaiters: (() => void)[] = [];
 
   constructor(parts: MembershipParts, settings: GroupSettings) {
     this.#parts = parts;
@@ -128,7 +128,7 @@ export class Membership {
     this.#step({ kind: 'leave' });
     if (!this.#core.isOutside) {
       await new Promise<void>((resolve) => {
-        this.#outside.push(resolve);
+        this.#leaveWaiters.push(resolve);
       });
     }
     await this.#leaving;
@@ -139,7 +139,7 @@ export class Membership {
     this.#stream.close();
   }
 
-  /** The application begins or ends to wait for records. */
+  /** The application starts or stops waiting for records. */
   waits(isWaiting: boolean): void {
     this.#watch.waits(isWaiting);
     if (isWaiting) this.#resume();
@@ -150,7 +150,7 @@ export class Membership {
     this.#stream.check();
   }
 
-  /** The same. Also throws the error with which the coordinator has refused this member. */
+  /** Like `expire`, and also throws the error with which the coordinator has refused this member. */
   check(): void {
     this.expire();
     if (this.#refusal !== undefined) throw this.#refusal;
@@ -174,8 +174,8 @@ export class Membership {
   }
 
   #resolveLeaving(): void {
-    const waiting = this.#outside;
-    this.#outside = [];
+    const waiting = this.#leaveWaiters;
+    this.#leaveWaiters = [];
     for (const resolve of waiting) resolve();
   }
 
@@ -183,6 +183,7 @@ export class Membership {
     if (effect.kind === 'send') {
       this.#stream.send();
     } else if (effect.kind === 'sendLeave') {
+      // As in KIP-848, epoch -1 leaves the group, and -2 means that a static member will return.
       const memberEpoch = this.#settings.groupInstanceId === '' ? -1 : -2;
       this.#leaving = this.#stream.leave({ ...this.#request(), memberEpoch, partitions: [] });
     } else if (effect.kind === 'stop') {

@@ -1,6 +1,6 @@
 /**
- * Notices that the coordinator may have moved the partitions before the end of the session. It does so if the member's stream breaks, and
- * the member is not back within the reconnect timeout. The member cannot tell that from a cluster that is down, so it keeps its
+ * Notices that the partitions may have moved before the session has timed out. The coordinator moves them if the member's stream breaks
+ * and is not back within the reconnect timeout. The member cannot tell that from a cluster that is down, so it keeps its
  * partitions, and only waits. A request without a response counts like a break, because a proxy may close just the coordinator's side.
  *
  *   confirmed ── request | break ──▶ waiting ── timeout ──▶ overdue        A response, or the end of the session, leads back.

@@ -42,7 +42,7 @@ export type Start =
   /** The fetcher looks it up. */
   | { readonly kind: 'unknown'; readonly rule: 'earliest' | 'policy' };
 
-/** The part of a group's assignment that a token needs. */
+/** The details of a partition that the group has assigned. */
 export interface GroupTerms {
   readonly topicId: string;
   /** The start is the end of the log, and is committed in the background. */
@@ -63,7 +63,7 @@ export class Ownership {
   #phase: 'restoring' | 'held' | 'reading' | 'releasing' | 'ended' = 'restoring';
   #isAnnounced: boolean;
   #isInListener = false;
-  /** The consumer closes, and only gaps may start. */
+  /** Set while the consumer closes. Only waiting records below one that has started may still start; see `fillGaps`. */
   #fillsGaps = false;
   /** Work that is not finished (waiting, running or failed), in the order of the log. */
   readonly #pending = new Set<Work>();
@@ -74,12 +74,12 @@ export class Ownership {
   #pendingRecords = 0;
   #pendingBytes = 0;
   #takenEndOffset = 0;
-  /** Behind the last record that the application has received, since the position last went back. */
+  /** The offset after the last record that the application has received, since the position last went back. */
   #startedEndOffset = 0;
-  /** Behind the highest record that the application has received. A seek does not lower it. */
+  /** The offset after the highest record that the application has received. A seek does not lower it. */
   #receivedEndOffset = 0;
   /** The first position. `restore` returns to it if nothing is committed. */
-  #first: ReadPosition | undefined;
+  #initialPosition: ReadPosition | undefined;
   #committedOffset: number | undefined;
   /** The application has committed this offset itself, so no lower one is committed in the background. */
   #chosenOffset = 0;
@@ -188,13 +188,13 @@ export class Ownership {
 
   /** The position behind the finished records, and behind the markers and aborted records that follow them. */
   get processed(): ReadPosition | undefined {
-    for (const work of this.#pending) return this.#before(work);
+    for (const work of this.#pending) return this.#positionBefore(work);
     return this.state.position;
   }
 
   /** Like `processed`, if the running records count as finished. */
   get delivered(): ReadPosition | undefined {
-    for (const work of this.#pending) if (!this.#running.has(work)) return this.#before(work);
+    for (const work of this.#pending) if (!this.#running.has(work)) return this.#positionBefore(work);
     return this.state.position;
   }
 
@@ -212,8 +212,8 @@ export class Ownership {
     if (start.kind === 'committed') {
       this.state.setPosition(start.offset, undefined, start.leaderEpoch);
       this.#committedOffset = start.offset;
-    } else if (this.#first !== undefined) {
-      this.state.setPosition(this.#first.offset, undefined, this.#first.leaderEpoch);
+    } else if (this.#initialPosition !== undefined) {
+      this.state.setPosition(this.#initialPosition.offset, undefined, this.#initialPosition.leaderEpoch);
     } else if (start.kind === 'unknown') {
       this.state.lose(start.rule);
     } else {
@@ -224,7 +224,7 @@ export class Ownership {
 
   /** The position was looked up, by this rule. */
   lookedUp(rule: StartAt): void {
-    this.#first ??= this.state.position;
+    this.#initialPosition ??= this.state.position;
     this.#chosenOffset = 0;
     this.#awaitsCommit = this.terms?.commitsStart === true && rule === 'policy';
   }
@@ -270,7 +270,7 @@ export class Ownership {
   add(span: Span, bytes = 0): Work {
     // The log was truncated, or the position was set.
     if (span.fromOffset < this.#takenEndOffset) this.#wentBack(span.fromOffset);
-    this.#first ??= this.#positionAt(span.fromOffset, span.fromEpoch);
+    this.#initialPosition ??= this.#positionAt(span.fromOffset, span.fromEpoch);
     this.#takenEndOffset = span.endOffset;
     const work: Work = { owner: this, span, bytes, isPassed: false };
     this.#pending.add(work);
@@ -291,7 +291,7 @@ export class Ownership {
     return rest;
   }
 
-  /** If the result is false, the records are read again, by this or another member, or are skipped. */
+  /** Whether this work may still start. If not, its records were skipped, or this or another member reads them again. */
   wants(work: Work): boolean {
     return (this.#fillsGaps ? this.#isGap(work) : this.#phase === 'reading') && this.#pending.has(work);
   }
@@ -338,13 +338,13 @@ export class Ownership {
     const isJump = !isRetry && offset > this.#startedEndOffset;
     for (const work of this.#pending) {
       if (work.span.offset >= offset) this.#drop(work);
-      else if (isJump || !work.span.isUnordered) this.#pass(work);
+      else if (isJump || !work.span.isUnordered) this.#skipWork(work);
     }
     this.#wentBack(offset);
     const { startAt, reader } = this.state;
     if (isRetry && (startAt === undefined ? reader.position < offset : startAt !== 'latest')) return;
     this.state.setPosition(offset);
-    this.#moved();
+    this.#markMovedByApplication();
   }
 
   /** Sets the position to the first or behind the last record. */
@@ -352,10 +352,10 @@ export class Ownership {
     const meanwhile = startAt === 'earliest' ? this.processed : this.state.position;
     for (const work of this.#pending) {
       if (startAt === 'earliest') this.#drop(work);
-      else this.#pass(work);
+      else this.#skipWork(work);
     }
     this.state.lose(startAt, meanwhile);
-    this.#moved();
+    this.#markMovedByApplication();
   }
 
   /** Returns to the first record that is not finished. */
@@ -401,7 +401,7 @@ export class Ownership {
     this.#awaitsCommit = false;
   }
 
-  /** The offset is committed again, also if it has not changed. */
+  /** Makes the next commit include the offset even if it has not changed, so that it does not expire. */
   renew(): void {
     this.#committedOffset = undefined;
   }
@@ -417,7 +417,7 @@ export class Ownership {
   }
 
   /** The application skips these records. No offset behind a running one is committed until it ends. */
-  #pass(work: Work): void {
+  #skipWork(work: Work): void {
     if (this.#running.has(work)) work.isPassed = true;
     else this.#drop(work);
   }
@@ -428,14 +428,14 @@ export class Ownership {
   }
 
   /** The application has set the position, so neither the committed offset nor the policy matters. */
-  #moved(): void {
+  #markMovedByApplication(): void {
     this.#wasMoved = true;
     if (this.isOwned) this.#rewound = [];
     this.#awaitsCommit = false;
     if (this.#phase === 'restoring') this.#phase = 'reading';
   }
 
-  #before({ span }: Work): ReadPosition {
+  #positionBefore({ span }: Work): ReadPosition {
     return this.#positionAt(span.fromOffset, span.fromEpoch);
   }
 

@@ -38,7 +38,7 @@ export interface RecordSourceParts<Key, Value> {
   readonly taken: () => void;
   /** These bytes have left the buffer of a partition. */
   readonly freed: (state: PartitionState, bytes: number) => void;
-  /** The application begins or ends to wait for records. */
+  /** The application starts or stops waiting for records. */
   readonly waits: (isWaiting: boolean) => void;
 }
 
@@ -62,7 +62,7 @@ export class RecordSource<Key, Value> {
   /** Whether a deserializer loads something, such as a schema. */
   readonly #mayLoad: boolean;
   readonly #slice: TimeSlice;
-  #turn = 0;
+  #roundRobinIndex = 0;
   /** The records that `takeOne` has returned in this turn. */
   #takenInTurn = 0;
   #isInUse = false;
@@ -110,7 +110,7 @@ export class RecordSource<Key, Value> {
     if (this.#isInUse) throw new InvalidStateError('another poll is under way; await it first');
   }
 
-  /** Runs the one poll or run. */
+  /** Runs a poll or run. Only one may be active at a time. */
   async use<Result>(read: () => Promise<Result>): Promise<Result> {
     this.assertIdle();
     this.#isInUse = true;
@@ -199,7 +199,7 @@ export class RecordSource<Key, Value> {
 
   /** Takes up to `maxPollRecords` records. */
   take(options?: TakeOptions): Taken<ConsumerRecord<Key, Value>>[] {
-    const owners = this.#begin();
+    const owners = this.#prepareTake();
     this.#parts.taken();
     const bytesMax = this.#parts.maxPollBytes();
     // Batches that earlier takes have left open count too. Otherwise each of 1,000 partitions would keep one in memory.
@@ -219,11 +219,11 @@ export class RecordSource<Key, Value> {
     const all: Taken<ConsumerRecord<Key, Value>>[] = [];
     let left = Math.min(this.#parts.maxPollRecords, options?.recordsMax ?? Infinity);
     let leftBytes = bytesMax;
-    const turn = this.#turn;
-    // A take that may open no batch costs no partition its turn.
-    if (bytesMax > 0) this.#turn += 1;
+    const turn = this.#roundRobinIndex;
+    // The round robin advances only if this take may open a batch.
+    if (bytesMax > 0) this.#roundRobinIndex += 1;
     for (let index = 0; index < owners.length && left > 0; index += 1) {
-      const owner = owners[(index + this.#turn) % owners.length];
+      const owner = owners[(index + this.#roundRobinIndex) % owners.length];
       if (owner?.mayTake !== true) continue;
       const room = Math.min(left, options?.roomFor(owner, owners.length) ?? Infinity);
       const { reader } = owner.state;
@@ -234,27 +234,27 @@ export class RecordSource<Key, Value> {
       all.push(taken);
       left -= taken.records.length;
     }
-    // Nor does an empty take. With one of them after each batch, only every second partition of a backlog would get its turn.
-    if (all.length === 0) this.#turn = turn;
+    // An empty take does not advance the round robin. If one followed each batch, every second partition would be passed over.
+    if (all.length === 0) this.#roundRobinIndex = turn;
     return all;
   }
 
   /** Takes one record, so that each call of the application applies to the next one. A partition has `maxPollRecords` in a row at most. */
   takeOne(): Taken<ConsumerRecord<Key, Value>> | undefined {
-    const owners = this.#begin();
+    const owners = this.#prepareTake();
     for (let tried = 0; tried <= owners.length; tried += 1) {
-      const owner = owners[this.#turn % owners.length];
+      const owner = owners[this.#roundRobinIndex % owners.length];
       const hasTurn = owner?.mayTake === true && this.#takenInTurn < this.#parts.maxPollRecords;
       const taken = hasTurn ? this.#takeFrom(owner, 1, true) : undefined;
       this.#takenInTurn = taken === undefined ? 0 : this.#takenInTurn + 1;
       if (taken !== undefined) return taken;
-      this.#turn += 1;
+      this.#roundRobinIndex += 1;
     }
     this.#parts.taken();
     return undefined;
   }
 
-  #begin(): readonly Ownership[] {
+  #prepareTake(): readonly Ownership[] {
     if (this.#isWoken) {
       this.#isWoken = false;
       throw new WakeupError();
@@ -278,7 +278,7 @@ export class RecordSource<Key, Value> {
     if (problem !== undefined && mayThrow) {
       state.problem = undefined;
       this.#parts.taken();
-      throw this.#noted(owner, problem);
+      throw this.#rememberUnreadable(owner, problem);
     }
     if (problem !== undefined || state.startAt !== undefined || state.loading !== undefined) return undefined;
     const { position: fromOffset, positionEpoch: fromEpoch, bufferedBytes, decodedBytes, openBytes } = reader;
@@ -308,7 +308,7 @@ export class RecordSource<Key, Value> {
         reader.advance();
       }
     } catch (thrown) {
-      if (mayThrow && records.length === 0) throw this.#noted(owner, thrown);
+      if (mayThrow && records.length === 0) throw this.#rememberUnreadable(owner, thrown);
     } finally {
       budget?.add(takenBytes, reader.openBytes - openBytes);
       if (reader.bufferedBytes < bufferedBytes) this.#parts.freed(state, bufferedBytes - reader.bufferedBytes);
@@ -321,18 +321,18 @@ export class RecordSource<Key, Value> {
   /** Whether the application could reach bytes of this record. */
   #exposesBytes({ hasKey, hasHeaders }: RecordCursor): boolean {
     const { keys, values } = this.#parts;
-    return hasHeaders || !makesText(values) || (hasKey && !makesText(keys));
+    return hasHeaders || !isBuiltInTextDeserializer(values) || (hasKey && !isBuiltInTextDeserializer(keys));
   }
 
-  /** Keeps what `skip` needs. */
-  #noted(owner: Ownership, thrown: unknown): unknown {
+  /** Remembers the unreadable record or batch for `skip`, and returns the error. */
+  #rememberUnreadable(owner: Ownership, thrown: unknown): unknown {
     if (!(thrown instanceof DeserializationError || thrown instanceof CorruptBatchError)) return thrown;
     owner.state.unreadableEndOffset = thrown instanceof CorruptBatchError ? thrown.endOffset : thrown.offset + 1;
     this.#unreadable = owner;
     return thrown;
   }
 
-  /** Undefined if the record must wait for a deserializer. The deserializers get the bytes of `stored`. */
+  /** Deserializes the bytes of `stored`. Undefined if a deserializer must first load something, such as a schema. */
   #record(state: PartitionState, cursor: RecordCursor, stored: StoredRecord): ConsumerRecord<Key, Value> | undefined {
     const { topic, partition, reader } = state;
     try {
@@ -392,8 +392,8 @@ export class RecordSource<Key, Value> {
   }
 }
 
-/** These neither keep nor change the bytes that they get. */
-function makesText(deserializer: Deserializer<unknown>): boolean {
+/** The JSON and string deserializers neither keep nor change their input, so it needs no copy. */
+function isBuiltInTextDeserializer(deserializer: Deserializer<unknown>): boolean {
   return deserializer === serdes.json || deserializer === serdes.string;
 }
 

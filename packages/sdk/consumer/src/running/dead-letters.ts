@@ -95,7 +95,7 @@ export class DeadLetters {
     return failure && problemOf(true);
   }
 
-  /** Resolves when the dead letter of the unit's record is stored. It is whole, because its record is committed next. */
+  /** Resolves when the dead letter of the unit's record is stored. It has the full record, because the original is committed next. */
   async store(unit: Unit<unknown, unknown>): Promise<void> {
     await this.#prepared;
     // The cluster may have been down at the start. The producer would create the topic with the default retention and size.
@@ -117,13 +117,13 @@ export class DeadLetters {
     }
   }
 
-  /** A write that is still in flight belongs to a record that was not committed. */
+  /** Does not wait for writes in flight. Their records are not committed, so they are delivered again. */
   async close(): Promise<void> {
     // `prepare` has reported why there is no producer.
     await (await this.#producer.catch(() => undefined))?.close(0);
   }
 
-  /** The names of Spring for Apache Kafka, which other tools know too. Its partition and offset are binary, so ours have other names. */
+  /** Describes the failure with Spring Kafka's header names. Spring's partition and offset are binary, so our text ones have own names. */
   #headersOf(unit: Unit<unknown, unknown>, timestamp: number): Header[] {
     const { owner, span } = unit.work;
     const thrown = unit.death?.thrown;
@@ -136,7 +136,7 @@ export class DeadLetters {
       'kafka_dlt-exception-stacktrace': stackOf(cause),
       'ottla.consumer.partition': owner.partition,
       'ottla.consumer.offset': span.offset,
-      // As the timestamp of the letter, an old one would make it expire early.
+      // The original timestamp is only a header. As the dead letter's own timestamp, it would make retention delete it early.
       'ottla.consumer.timestamp': timestamp,
       'ottla.consumer.attempts': unit.failedAttempts,
     };
@@ -144,7 +144,7 @@ export class DeadLetters {
   }
 }
 
-/** The error of an unreadable record has its bytes. */
+/** The record's original bytes. If it could not be deserialized, they come from its error. */
 function storedOf({
   originals,
   death,

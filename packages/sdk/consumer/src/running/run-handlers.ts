@@ -71,7 +71,7 @@ export async function runHandlers<Key, Value>(
   }
 }
 
-/** The rejection of `run` usually ends the process. Each restart would then handle the records since the last periodic commit again. */
+/** Commits before `run` rejects, which usually ends the process. Otherwise a restart would repeat the records since the last commit. */
 async function commitFinished<Key, Value>({
   source,
   group,

@@ -35,7 +35,7 @@ export function watchRun(parts: Parts, calls: readonly Call<unknown, unknown>[])
   return () => timer.cancel();
 }
 
-/** A partition with a full buffer is not fetched, so its lag would stop growing just when it is stuck. A fetch tells nothing about an idle one. */
+/** Looks up the end offsets that no fetch reports. A stuck partition has a full buffer and is not fetched, so its lag would freeze. */
 function refreshEnds({ assignment, offsets }: Parts): void {
   const stuck = assignment.assigned.filter(({ state }) => state.request === undefined || state.readableEndOffset < 0);
   if (stuck.length === 0) return;

@@ -37,7 +37,7 @@ export interface WorkQueue<Key, Value> {
   readonly name: string;
   readonly waiting: Unit<Key, Value>[];
   isReady: boolean;
-  /** So many of its next records were in a batch that failed. Their calls have no records of other queues. */
+  /** How many of the queue's next records were in a failed batch. They are retried apart from other queues, to find the bad one. */
   suspects: number;
   /** The maximum number of suspects in a call. */
   suspectsPerCall: number;
@@ -60,7 +60,7 @@ interface Share<Key, Value> {
 
 /** The queues of a failed call. They become ready together, so that they form one batch again. */
 interface Delay<Key, Value> {
-  /** With whether the failed records were still wanted. They are not if the handler has aborted a transaction or called `seek`. */
+  /** The value is whether the queue's records were still wanted at the failure. An aborted transaction or a `seek` makes it false. */
   readonly queues: Map<WorkQueue<Key, Value>, boolean>;
   readonly timer: Timer;
 }
@@ -103,9 +103,9 @@ export class WorkQueues<Key, Value> {
     return this.#ready.reduce((count, { waiting }) => count + (waiting[0]?.work.owner.waitingRecords ?? 0), 0);
   }
 
-  /** When the ready queues make a batch of several partitions. Infinity if none is ready. */
+  /** When the next batch of several partitions is due. -Infinity means now, and Infinity that no queue is ready. */
   get dueAtMs(): number {
-    if (this.readyRecords >= this.#rules.size || this.#ready.some(isAlone)) return -Infinity;
+    if (this.readyRecords >= this.#rules.size || this.#ready.some(needsOwnCall)) return -Infinity;
     if (this.hasReady && this.#rules.isFull()) return -Infinity;
     const takenAtMs = this.#ready.reduce((ms, { waiting }) => Math.min(ms, firstOf(waiting).takenAtMs), Infinity);
     return takenAtMs + this.#rules.maxWaitMs;
@@ -137,14 +137,14 @@ export class WorkQueues<Key, Value> {
       const { owner } = firstOf(queue.waiting).work;
       if (owner.isInterrupted) continue;
       this.#parked.delete(queue);
-      this.#enter(queue);
+      this.#makeReady(queue);
       hasResumed ||= owner.isOwned;
     }
     for (const delay of this.#delays) {
       for (const [queue, wasWanted] of delay.queues) {
         if (firstOf(queue.waiting).work.owner.isOwned && (!wasWanted || isWanted(queue))) continue;
         delay.queues.delete(queue);
-        this.#enter(queue);
+        this.#makeReady(queue);
       }
       if (delay.queues.size === 0) this.#endDelay(delay);
     }
@@ -158,13 +158,13 @@ export class WorkQueues<Key, Value> {
     while (queue !== undefined && !this.#mayStart(queue)) queue = this.#ready.shift();
     if (queue === undefined) return undefined;
     const { kind, size } = this.#rules;
-    const isSingle = kind !== 'partitions' || isAlone(queue);
+    const isSingle = kind !== 'partitions' || needsOwnCall(queue);
     const share = this.#start(queue, queue.suspects > 0 ? Math.min(queue.suspects, queue.suspectsPerCall) : size);
     const call = { shares: [share], size: share.size, startMs: 0 };
     if (isSingle) return call;
     this.#ready = this.#ready.filter((other) => {
       if (!this.#mayStart(other)) return false;
-      if (call.size >= size || isAlone(other)) return true;
+      if (call.size >= size || needsOwnCall(other)) return true;
       const further = this.#start(other, size - call.size);
       call.shares.push(further);
       call.size += further.size;
@@ -177,9 +177,9 @@ export class WorkQueues<Key, Value> {
   finish({ shares }: Call<Key, Value>): void {
     for (const { queue, units, size } of shares) {
       for (const { work } of units) work.owner.finish(work);
-      // If all records are bad, as after a change of their format, each one would otherwise fail in a full batch first.
+      // After a dead letter, try the next record alone. If all records are bad, each would otherwise fail in a full batch first.
       queue.suspects = firstOf(units).death === undefined ? Math.max(0, queue.suspects - size) : 1;
-      if (queue.waiting.length > 0) this.#enter(queue);
+      if (queue.waiting.length > 0) this.#makeReady(queue);
       else this.#byName.delete(queue.name);
     }
   }
@@ -199,7 +199,7 @@ export class WorkQueues<Key, Value> {
       // A transaction has committed the first records of a unit, so only the others are read again.
       for (const { work } of units) if (work.span.fromOffset > work.span.offset) work.owner.rewind();
       queue.waiting.unshift(...units);
-      if (delayMs === undefined) this.#enter(queue);
+      if (delayMs === undefined) this.#makeReady(queue);
     }
     if (delayMs === undefined || this.#isClosed) return;
     const timer = this.#timers.after(Math.min(delayMs, timerMsMax), () => {
@@ -217,7 +217,7 @@ export class WorkQueues<Key, Value> {
     this.#delays.clear();
   }
 
-  #enter(queue: WorkQueue<Key, Value>): void {
+  #makeReady(queue: WorkQueue<Key, Value>): void {
     queue.isReady = true;
     this.#ready.push(queue);
   }
@@ -225,7 +225,7 @@ export class WorkQueues<Key, Value> {
   #endDelay(delay: Delay<Key, Value>): void {
     delay.timer.cancel();
     this.#delays.delete(delay);
-    for (const queue of delay.queues.keys()) this.#enter(queue);
+    for (const queue of delay.queues.keys()) this.#makeReady(queue);
   }
 
   /** Drops the first units of a ready queue if they are not wanted. If the result is false, the queue is parked or gone. */
@@ -276,7 +276,7 @@ function isWanted({ waiting }: WorkQueue<unknown, unknown>): boolean {
   return work.owner.wants(work);
 }
 
-function isAlone({ suspects, waiting }: WorkQueue<unknown, unknown>): boolean {
+function needsOwnCall({ suspects, waiting }: WorkQueue<unknown, unknown>): boolean {
   return suspects > 0 || waiting[0]?.death !== undefined;
 }
 
@@ -306,7 +306,7 @@ export function firstUnitOf<Key, Value>({ shares }: Call<Key, Value>): Unit<Key,
   return firstOf(firstOf(shares).units);
 }
 
-/** A new array, because a handler may sort or empty it before it fails. */
+/** The records of a call, in a new array, because a handler may sort or empty it before it fails. */
 export function recordsOf<Key, Value>({ shares }: Call<Key, Value>): ConsumerRecord<Key, Value>[] {
   const all: ConsumerRecord<Key, Value>[] = [];
   for (const { units } of shares) for (const { records } of units) for (const record of records) all.push(record);

@@ -16,24 +16,24 @@ import type { Servers } from './servers.ts';
 export class NodeStreams {
   readonly #connection: Connection;
   readonly #servers: Servers;
-  /** Streams that were left while requests were in flight. */
-  #left = new Set<NodeStream>();
+  /** Earlier streams that still had requests in flight when the client left them. */
+  #retiredStreams = new Set<NodeStream>();
   #current: NodeStream | undefined;
   #searching: Promise<NodeStream | RpcError> | undefined;
   /** The order of the nodes in the next search. */
-  #round: readonly ServerAddress[];
-  /** Exists as long as the client uses the same node, even over several streams. */
-  #stay = { at: '', ending: abortController() };
+  #searchOrder: readonly ServerAddress[];
+  /** The address of the node in use, and a controller that is aborted on a change of node. A new stream to the same node keeps both. */
+  #currentNode = { at: '', ending: abortController() };
   readonly #lossListeners = new Set<() => void>();
   #isClosed = false;
 
   constructor(connection: Connection, servers: Servers) {
     this.#connection = connection;
     this.#servers = servers;
-    this.#round = servers.from();
+    this.#searchOrder = servers.from();
   }
 
-  /** The stream to a node that has responded, or the error of the last one. */
+  /** The stream to a node that has responded. If no node responds, resolves with the last error. */
   ready(): Promise<NodeStream | RpcError> {
     if (this.#current !== undefined) return Promise.resolve(this.#current);
     return (this.#searching ??= this.#search());
@@ -41,7 +41,7 @@ export class NodeStreams {
 
   /** Aborted when the client changes the node. Its watches then change too. */
   get left(): AbortSignal {
-    return this.#stay.ending.signal;
+    return this.#currentNode.ending.signal;
   }
 
   /** Calls `listener` whenever a stream ends. The next request then uses another stream. Returns the function that stops this. */
@@ -55,7 +55,7 @@ export class NodeStreams {
     this.#end(stream, this.#servers.behind(stream.server));
   }
 
-  /** A request timed out, because of this node or one behind it. The node is checked before the next request. */
+  /** A request timed out, because of this node or the leader it forwards to. The node is probed again before the next request. */
   suspect(stream: NodeStream): void {
     this.#end(stream, this.#servers.from(stream.server));
   }
@@ -63,21 +63,21 @@ export class NodeStreams {
   close(): void {
     this.#isClosed = true;
     this.#current?.close();
-    for (const stream of this.#left) stream.close();
+    for (const stream of this.#retiredStreams) stream.close();
   }
 
   #end(stream: NodeStream, round: readonly ServerAddress[]): void {
     if (stream !== this.#current) return;
     this.#current = undefined;
-    this.#round = round;
+    this.#searchOrder = round;
     stream.retire();
-    this.#left = new Set([...this.#left, stream].filter(({ isIdle }) => !isIdle));
+    this.#retiredStreams = new Set([...this.#retiredStreams, stream].filter(({ isIdle }) => !isIdle));
     for (const listener of [...this.#lossListeners]) listener();
   }
 
   async #search(): Promise<NodeStream | RpcError> {
     const { timers } = this.#connection.platform;
-    const opens = this.#round.map(
+    const opens = this.#searchOrder.map(
       (server) => () => new NodeStream(this.#connection, server, (stream) => this.leave(stream)),
     );
     const found = await search(opens, { timers, isWanted: () => !this.#isClosed });
@@ -86,14 +86,14 @@ export class NodeStreams {
     const { stream, cluster } = found;
     this.#servers.learn(cluster, stream.server);
     this.#current = stream;
-    this.#arrive(addressText(stream.server));
+    this.#switchTo(addressText(stream.server));
     return stream;
   }
 
-  #arrive(at: string): void {
-    const before = this.#stay;
+  #switchTo(at: string): void {
+    const before = this.#currentNode;
     if (before.at === at) return;
-    this.#stay = { at, ending: abortController() };
+    this.#currentNode = { at, ending: abortController() };
     before.ending.abort(new RpcError('unavailable', 'the client switched to another node'));
   }
 }

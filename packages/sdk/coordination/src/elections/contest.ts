@@ -1,11 +1,11 @@
 /**
  * The candidacy of one session in an election or for a lock.
  *
- *   joining ──▶ waiting ──▶ has it ──▶ given up
+ *   joining ──▶ waiting ──▶ holding ──▶ given up
  *      └───────────┴── gave up waiting ──▶ leaving ──▶ given up
  *
- * A session can be in a queue only once. As long as it is uncertain whether the cluster has removed a candidacy, the
- * session cannot start a new one there. Otherwise a late request for the removal could end the new one.
+ * Candidates wait in a queue for each name, and a session can be in it only once. Until the cluster has certainly removed a
+ * candidacy, the session cannot start a new one for that name. Otherwise a late request for the removal could end the new one.
  */
 
 import type { Timer } from '@ottla/base';
@@ -27,6 +27,7 @@ import { Hold } from './hold.ts';
 /** The parts of the session that a contest uses. */
 export interface ContestParts {
   readonly caller: Caller;
+  /** The session's id, and a signal that is aborted when the session ends. */
   readonly life: SessionLife;
   readonly follow: (options: FollowOptions) => AsyncIterable<WatchUpdate>;
 }
@@ -36,7 +37,7 @@ export interface ContestOptions {
   readonly name: string;
   readonly lock: boolean;
   readonly value: Uint8Array;
-  /** Undefined: as long as the session lives. */
+  /** How long to wait for the lock. 0: fail if it is taken. Undefined: wait as long as the session lives. */
   readonly waitMs: number | undefined;
   readonly signal: AbortSignal | undefined;
 }
@@ -46,23 +47,24 @@ export class Contest {
   readonly #options: ContestOptions;
   readonly #about: string;
   readonly #requestId: string;
-  readonly #over: () => void;
-  #isAsked = false;
-  #campaigned: number | undefined;
+  readonly #freeName: () => void;
+  #mayHaveSentCampaign = false;
+  /** The revision at which the session joined the queue, which identifies the candidacy. Undefined until the cluster responds. */
+  #candidacyRevision: number | undefined;
   #leaving: Promise<void> | undefined;
 
-  /** `over` is called when the session may start a new candidacy there. */
-  constructor(parts: ContestParts, options: ContestOptions, over: () => void) {
+  /** `freeName` is called when the session may start a new candidacy for the same name. */
+  constructor(parts: ContestParts, options: ContestOptions, freeName: () => void) {
     this.#parts = parts;
     this.#options = options;
-    this.#over = over;
+    this.#freeName = freeName;
     this.#about = titleOf(options);
     this.#requestId = parts.caller.newRequestId();
   }
 
   /**
-   * Settles when the candidacy has been removed, while that is in progress. Undefined: the candidacy is active, or
-   * could not be removed.
+   * The removal of the candidacy, once it has started. Undefined if the candidacy is active, or if the removal has
+   * failed.
    */
   get leaving(): Promise<void> | undefined {
     return this.#leaving;
@@ -75,11 +77,11 @@ export class Contest {
     const stop = new Stop([life.signal, signal]);
     const timer = this.#stopAfter(waitMs, stop);
     try {
-      const token = await this.#token(stop.signal);
+      const token = await this.#acquireToken(stop.signal);
       stop.signal.throwIfAborted();
       return new Hold(this.#options, { token, life, giveUp: () => this.#resign() });
     } catch (thrown) {
-      this.#lost(thrown);
+      this.#cleanUpAfterFailure(thrown);
       throw isTaken(thrown) ? this.#notFree('just now', thrown) : thrown;
     } finally {
       timer?.cancel();
@@ -93,14 +95,15 @@ export class Contest {
     return timers.after(waitMs, () => stop.abort(this.#notFree(`within ${waitMs} ms`)));
   }
 
-  async #token(signal: AbortSignal): Promise<number> {
+  async #acquireToken(signal: AbortSignal): Promise<number> {
     const { campaigned, token } = await this.#join(signal);
-    return token === 0 ? this.#turn(campaigned, signal) : token;
+    // The fencing token is 0 while another session is ahead in the queue.
+    return token === 0 ? this.#waitForTurn(campaigned, signal) : token;
   }
 
   async #join(signal: AbortSignal): Promise<Candidacy> {
     signal.throwIfAborted();
-    this.#isAsked = true;
+    this.#mayHaveSentCampaign = true;
     const { name, lock, value, waitMs } = this.#options;
     const { caller, life } = this.#parts;
     const requested = { election: { name, lock }, sessionId: life.id, value, immediate: waitMs === 0 };
@@ -108,12 +111,12 @@ export class Contest {
     const options = { about: this.#about, repeatable: true, requestId: this.#requestId, signal };
     const bounds = waitMs === 0 ? {} : { untilMs: Infinity };
     const { result } = await caller.call('campaign', ask, { ...options, ...bounds });
-    this.#campaigned = result.value.campaigned;
+    this.#candidacyRevision = result.value.campaigned;
     return result.value;
   }
 
-  /** Waits until all earlier candidates are gone. */
-  async #turn(campaigned: number, signal: AbortSignal): Promise<number> {
+  /** Waits until all earlier candidates are gone, and returns the fencing token. */
+  async #waitForTurn(campaigned: number, signal: AbortSignal): Promise<number> {
     const { name, lock } = this.#options;
     const reported = this.#parts.follow({ prefixes: [], elections: [{ name, lock }], afterRevision: 0, signal });
     for await (const { leaders } of reported)
@@ -126,32 +129,32 @@ export class Contest {
   #resign(): Promise<void> {
     const { life } = this.#parts;
     const left = life.signal.aborted ? Promise.resolve() : this.#leave(life.signal, undefined);
-    return this.#overAfter(left);
+    return this.#freeNameAfter(left);
   }
 
-  /** The cluster also removes the candidacy when the session ends. */
-  #overAfter(left: Promise<void>): Promise<void> {
-    this.#leaving = left.then(this.#over, (thrown: unknown) => {
+  /** Frees the name after the removal. A failed removal also counts if the session has ended, because that removes the candidacy. */
+  #freeNameAfter(left: Promise<void>): Promise<void> {
+    this.#leaving = left.then(this.#freeName, (thrown: unknown) => {
       this.#leaving = undefined;
       if (!this.#parts.life.signal.aborted) throw thrown;
-      this.#over();
+      this.#freeName();
     });
     return this.#leaving;
   }
 
-  /** The contest failed. Removes the candidacy from the cluster while the session lives. */
-  #lost(thrown: unknown): void {
+  /** If the cluster may have queued the candidacy, removes it in the background, with retries for as long as the session lives. */
+  #cleanUpAfterFailure(thrown: unknown): void {
     const { life } = this.#parts;
     const error = asClientError(thrown, this.#about);
     if (isGone(error)) life.lose('the cluster has ended it', error);
-    const isUnknown = this.#isAsked && (this.#campaigned !== undefined || !isRefusal(error));
-    if (!isUnknown || life.signal.aborted) {
-      this.#over();
+    const mayBeQueued = this.#mayHaveSentCampaign && (this.#candidacyRevision !== undefined || !isRefusal(error));
+    if (!mayBeQueued || life.signal.aborted) {
+      this.#freeName();
       return;
     }
     detach(
       this.#parts.caller.connection.platform.timers,
-      this.#overAfter(this.#leave(life.signal, Infinity)).catch(() => {
+      this.#freeNameAfter(this.#leave(life.signal, Infinity)).catch(() => {
         // The candidacy could not be removed and the session lives. So the next contest of this session is refused.
       }),
     );
@@ -163,8 +166,8 @@ export class Contest {
     const { name, lock } = this.#options;
     const about = `give up ${this.#about}`;
     try {
-      // A repeated request with the same id returns the result of the first one.
-      const campaigned = this.#campaigned ?? (await this.#join(signal)).campaigned;
+      // If the campaign got no response, repeat it to learn the revision. The same request id returns the first result.
+      const campaigned = this.#candidacyRevision ?? (await this.#join(signal)).campaigned;
       const ask = { kind: 'resign', value: { election: { name, lock }, sessionId: life.id, campaigned } } as const;
       const bounds = untilMs === undefined ? {} : { untilMs };
       await caller.call('resigned', ask, { about, repeatable: true, signal, ...bounds });
@@ -179,7 +182,7 @@ export class Contest {
   }
 }
 
-/** The title in messages. */
+/** Names the election or lock in error messages. */
 export function titleOf({ name, lock }: Pick<ContestOptions, 'name' | 'lock'>): string {
   return lock ? `lock ${name}` : `election ${name}`;
 }

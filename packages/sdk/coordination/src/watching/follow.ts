@@ -64,8 +64,8 @@ export async function* follow(
   const { signal, prefixes, elections } = options;
   let { afterRevision } = options;
   let attempts = 0;
-  /** The number of successive nodes that accept no further watch. */
-  let full = 0;
+  /** The number of successive nodes that are at their limit of watches. The next attempt skips that many. */
+  let fullNodes = 0;
   /** The refusals since the last message. */
   let refusals = 0;
   const isOver = (): boolean => signal.aborted;
@@ -75,7 +75,7 @@ export async function* follow(
     const watch = new OneWatch(connection, [signal, streams.left]);
     try {
       if (!(stream instanceof NodeStream)) throw stream;
-      watch.open(serverFor(parts, stream, full), { prefixes, elections, afterRevision });
+      watch.open(serverFor(parts, stream, fullNodes), { prefixes, elections, afterRevision });
       for (;;) {
         const reported = await watch.next();
         if (isOver()) return;
@@ -92,9 +92,9 @@ export async function* follow(
       attempts += 1;
       if (thrown.code === 'resourceExhausted') refusals += 1;
       if (refusals >= watchRefusalsPerNodeMax * parts.servers.from().length) throw tooManyWatches(thrown);
-      if (thrown.code === 'resourceExhausted') full += 1;
-      else if (stream instanceof NodeStream && full === 0) streams.leave(stream);
-      else full = 0;
+      if (thrown.code === 'resourceExhausted') fullNodes += 1;
+      else if (stream instanceof NodeStream && fullNodes === 0) streams.leave(stream);
+      else fullNodes = 0;
       await pauseAfter(connection, thrown, { attempts, signal });
     } finally {
       watch.close();
@@ -123,9 +123,9 @@ function unlessAborted<T>(timers: Timers, promise: Promise<T>, signal: AbortSign
 }
 
 /** The node of the client's requests, or another one if that accepts no further watch. */
-function serverFor({ servers }: FollowParts, { server }: NodeStream, full: number): ServerAddress {
+function serverFor({ servers }: FollowParts, { server }: NodeStream, fullNodes: number): ServerAddress {
   const all = servers.from(server);
-  return all[full % all.length] ?? server;
+  return all[fullNodes % all.length] ?? server;
 }
 
 /** Waits before the next attempt. Throws if a retry cannot help. */
@@ -143,18 +143,18 @@ async function pauseAfter(
   await wait(platform.timers, decision.afterMs, signal);
 }
 
-/** One stream. */
+/** A single watch stream to one node. It joins the pages of a snapshot into one update. */
 class OneWatch {
   readonly #inbox = new Inbox<WatchResponse>();
   readonly #connection: Connection;
   readonly #signals: readonly AbortSignal[];
   #forgetSignals: (() => void)[] = [];
   #stream: RpcStream<WatchRequest> | undefined;
-  #first: Timer | undefined;
+  #firstResponseTimer: Timer | undefined;
   /** The part of the whole state that has arrived. */
-  #restart: KeyEvent[] = [];
+  #snapshotKeys: KeyEvent[] = [];
 
-  /** Any of the signals ends it. */
+  /** The stream fails when any of the signals is aborted. */
   constructor(connection: Connection, signals: readonly AbortSignal[]) {
     this.#connection = connection;
     this.#signals = signals;
@@ -172,7 +172,7 @@ class OneWatch {
     stream.write(request);
     stream.end();
     const { requestTimeoutMs } = settings;
-    this.#first = platform.timers.after(requestTimeoutMs, () => {
+    this.#firstResponseTimer = platform.timers.after(requestTimeoutMs, () => {
       this.#inbox.failed(new RpcError('deadlineExceeded', `the watch received nothing within ${requestTimeoutMs} ms`));
     });
   }
@@ -181,12 +181,12 @@ class OneWatch {
   async next(): Promise<WatchUpdate> {
     for (;;) {
       const { revision, restarted, more, keys, leaders } = await this.#inbox.next();
-      this.#first?.cancel();
+      this.#firstResponseTimer?.cancel();
       if (!restarted) return { revision, restarted, keys, leaders };
-      for (const key of keys) this.#restart.push(key);
+      for (const key of keys) this.#snapshotKeys.push(key);
       if (more) continue;
-      const all = this.#restart;
-      this.#restart = [];
+      const all = this.#snapshotKeys;
+      this.#snapshotKeys = [];
       return { revision, restarted, keys: all, leaders };
     }
   }
@@ -196,7 +196,7 @@ class OneWatch {
   }
 
   close(): void {
-    this.#first?.cancel();
+    this.#firstResponseTimer?.cancel();
     for (const forget of this.#forgetSignals) forget();
     this.#stream?.abort(new RpcError('cancelled', 'the watch was ended'));
   }

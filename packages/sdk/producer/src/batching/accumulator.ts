@@ -44,7 +44,7 @@ export class Accumulator {
     return this.#usedBytes;
   }
 
-  /** Of all batches so far, also the complete ones. */
+  /** The total size of all batches so far, including the completed ones. */
   get appendedBytes(): number {
     return this.#usedBytes + this.#releasedBytes;
   }

@@ -14,14 +14,14 @@ export class PartitionQueue {
   readonly topic: string;
   readonly partition: number;
   readonly #waiting: PendingBatch[] = [];
-  readonly #underWay = new Set<PendingBatch>();
+  readonly #inFlight = new Set<PendingBatch>();
   #nextSequence = 0;
   /** Set while a conditional append has the next sequence number. No batch is sent then. */
   #loan: LentSequence | undefined;
   /** Whether no batch is known to be stored since the sequence numbers began at 0. */
   #isNewEpoch = true;
-  /** The last batch that was in flight then. */
-  #lastOfEarlierEpoch = -Infinity;
+  /** The `order` of the last batch that was in flight when the epoch changed. Storing it does not confirm the new epoch. */
+  #lastOrderOfEarlierEpoch = -Infinity;
   /** The size of the last batch that was sent, before compression. */
   lastBatchBytes: number = 0;
   /** The maximum size of new batches, after larger ones were refused. */
@@ -33,7 +33,7 @@ export class PartitionQueue {
   }
 
   get isIdle(): boolean {
-    return this.#waiting.length === 0 && this.#underWay.size === 0;
+    return this.#waiting.length === 0 && this.#inFlight.size === 0;
   }
 
   get waiting(): readonly PendingBatch[] {
@@ -41,7 +41,7 @@ export class PartitionQueue {
   }
 
   get underWay(): ReadonlySet<PendingBatch> {
-    return this.#underWay;
+    return this.#inFlight;
   }
 
   /** The batch that accepts new records, if there is one. */
@@ -62,9 +62,9 @@ export class PartitionQueue {
   sendableAtMs(lingerMs: number): number | undefined {
     const first = this.#waiting[0];
     if (first === undefined || this.#loan !== undefined) return undefined;
-    if (first.attempts > 0) return this.#underWay.size > 0 ? undefined : first.retryAtMs;
-    if (this.#isNewEpoch && this.#underWay.size > 0) return undefined;
-    if ([...this.#underWay].some(({ attempts }) => attempts > 0)) return undefined;
+    if (first.attempts > 0) return this.#inFlight.size > 0 ? undefined : first.retryAtMs;
+    if (this.#isNewEpoch && this.#inFlight.size > 0) return undefined;
+    if ([...this.#inFlight].some(({ attempts }) => attempts > 0)) return undefined;
     return first.closed ? 0 : first.createdAtMs + lingerMs;
   }
 
@@ -74,7 +74,7 @@ export class PartitionQueue {
     if (first === undefined) return undefined;
     first.closed = true;
     this.lastBatchBytes = Math.max(first.builder.estimatedSizeBytes, Math.ceil(this.lastBatchBytes / 2));
-    this.#underWay.add(first);
+    this.#inFlight.add(first);
     return first;
   }
 
@@ -85,7 +85,10 @@ export class PartitionQueue {
     return base;
   }
 
-  /** Only for an idle queue. The loan ends with its epoch, so a late response of an aborted transaction cannot change the next one. */
+  /**
+   * Lends the next sequence number to a conditional append. The queue must be idle. The loan ends with its epoch, so a late response
+   * of an aborted transaction cannot change the next one.
+   */
   lendSequence(): LentSequence & { giveBack(): void } {
     const loan = {
       baseSequence: this.#nextSequence,
@@ -105,24 +108,25 @@ export class PartitionQueue {
     this.#nextSequence = 0;
     this.#loan = undefined;
     this.#isNewEpoch = true;
-    for (const { order } of this.#underWay) this.#lastOfEarlierEpoch = Math.max(this.#lastOfEarlierEpoch, order);
+    for (const { order } of this.#inFlight)
+      this.#lastOrderOfEarlierEpoch = Math.max(this.#lastOrderOfEarlierEpoch, order);
   }
 
   /** The partition leader has stored the batch. */
   stored({ order }: PendingBatch): void {
-    if (order > this.#lastOfEarlierEpoch) this.#isNewEpoch = false;
+    if (order > this.#lastOrderOfEarlierEpoch) this.#isNewEpoch = false;
   }
 
   /** A batch is complete. */
   settle(batch: PendingBatch): void {
-    this.#underWay.delete(batch);
+    this.#inFlight.delete(batch);
     const at = this.#waiting.indexOf(batch);
     if (at >= 0) this.#waiting.splice(at, 1);
   }
 
   /** Puts a batch back at its position, to be sent again. */
   putBack(batch: PendingBatch): void {
-    this.#underWay.delete(batch);
+    this.#inFlight.delete(batch);
     const at = this.#waiting.findIndex(({ order }) => order > batch.order);
     if (at < 0) this.#waiting.push(batch);
     else this.#waiting.splice(at, 0, batch);
@@ -130,13 +134,13 @@ export class PartitionQueue {
 
   /** Replaces a batch that was in flight by its parts. */
   replace(batch: PendingBatch, parts: readonly PendingBatch[]): void {
-    this.#underWay.delete(batch);
+    this.#inFlight.delete(batch);
     for (const part of parts) this.putBack(part);
   }
 
   /** Whether all earlier batches have their responses. */
   isFirst(batch: PendingBatch): boolean {
     const earlier = (other: PendingBatch): boolean => other.order < batch.order;
-    return !this.#waiting.some(earlier) && ![...this.#underWay].some(earlier);
+    return !this.#waiting.some(earlier) && ![...this.#inFlight].some(earlier);
   }
 }

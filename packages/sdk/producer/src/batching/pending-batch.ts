@@ -49,7 +49,7 @@ export class PendingBatch {
   readonly createdAtMs: number;
   readonly builder: RecordBatchBuilder;
   readonly waiters: BatchWaiter[] = [];
-  /** By the index in this batch. Only the records that have one. */
+  /** The receipts, by the record's index in this batch. The array is sparse, because a record may have none. */
   receipts: Receipt[] | undefined;
   /** The id that the topic had when the partition was chosen. The parts of a split batch have none. */
   topicId: string | undefined;

@@ -71,8 +71,8 @@ export function expiryError(
 }
 
 /**
- * Undefined unless the topic was replaced by one that lacks the partition. If the id is the same, the metadata comes from a node that does
- * not know of added partitions yet, and the batch must wait.
+ * An error if the topic was replaced by one that lacks the batch's partition. If the id is the same, the metadata comes from a node that
+ * does not know of added partitions yet, and the batch must wait.
  */
 export function lostPartitionError(batch: PendingBatch, view: ClusterView): OttlaClientError | undefined {
   const topic = view.topics.get(batch.topic);
@@ -85,7 +85,7 @@ export function lostPartitionError(batch: PendingBatch, view: ClusterView): Ottl
   );
 }
 
-/** A batch that was never encoded was never sent. */
+/** The error of a batch after an internal fault. Its outcome is unknown once it is encoded, because it may have been sent. */
 export function faultError({ message, cause }: OttlaClientError, batch: PendingBatch): OttlaClientError {
   const outcome = batch.bytes === undefined ? outcomeOf(batch) : 'unknown';
   return new InvalidStateError(`records for ${batch.topic}-${batch.partition}: ${message}`, { cause, outcome });

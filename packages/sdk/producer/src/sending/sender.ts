@@ -1,6 +1,6 @@
 /**
  * The main loop of a producer. It sends batches that are ready to the leaders of their partitions, and handles the
- * responses. All work happens in `#turn`. It runs once in a turn of the event loop after a change, and when the next
+ * responses. All work happens in `#sendRound`. It runs once in a turn of the event loop after a change, and when the next
  * batch becomes ready or expires.
  */
 import { messageOf, type RpcError, type Timer } from '@ottla/base';
@@ -56,7 +56,7 @@ export class Sender {
   readonly #cuts: RequestCuts;
   #timer: Timer | undefined;
   #scheduled = false;
-  #underWay = 0;
+  #requestsInFlight = 0;
   #refreshing = false;
   #refreshAtMs = -Infinity;
   #flushing = 0;
@@ -79,19 +79,19 @@ export class Sender {
     onFault(parts.connection.platform.timers, (error) => this.#startOver(error));
   }
 
-  /** Something has changed: runs `#turn` after the current turn. */
+  /** Something has changed: runs `#sendRound` after the current turn. */
   wake(): void {
     if (this.#scheduled || this.#closed) return;
     this.#scheduled = true;
     this.#connection.platform.timers.soon(() => {
       this.#scheduled = false;
-      this.#turn();
+      this.#sendRound();
     });
   }
 
   /** Call it before the records of a `send` or `sendMany` are appended. */
   callBegins(): void {
-    this.#cuts.callBegins(this.#underWay);
+    this.#cuts.callBegins(this.#requestsInFlight);
   }
 
   /** While the count is above zero, batches are sent without lingering. */
@@ -127,7 +127,7 @@ export class Sender {
   /** The transaction has failed: rejects its records. The abort fences requests that are still on their way. */
   discard(error: OttlaClientError): void {
     this.#identity.revoke(error);
-    if (this.#underWay > 0) this.#streams.close();
+    if (this.#requestsInFlight > 0) this.#streams.close();
     this.#failAll(error);
   }
 
@@ -144,7 +144,7 @@ export class Sender {
   /** A turn has thrown, for example in a codec, and its batches may be anywhere. So all are rejected, and later records get a new epoch. */
   #startOver(fault: OttlaClientError): void {
     this.#streams.close();
-    this.#underWay = 0;
+    this.#requestsInFlight = 0;
     this.#scheduled = false;
     this.#refreshing = false;
     this.#timer?.cancel();
@@ -168,7 +168,7 @@ export class Sender {
     return this.#connection.platform.clock.monotonicMs();
   }
 
-  #turn(): void {
+  #sendRound(): void {
     if (this.#closed) return;
     const nowMs = this.#nowMs();
     this.#expire(nowMs);
@@ -197,7 +197,7 @@ export class Sender {
     if (this.#accumulator.isEmpty) return false;
     const { problem } = this.#identity;
     if (problem !== undefined) this.#failAll(problem);
-    else if (this.#underWay === 0) this.#identity.ask();
+    else if (this.#requestsInFlight === 0) this.#identity.ask();
     return false;
   }
 
@@ -211,7 +211,7 @@ export class Sender {
       if (first !== undefined) wakeAtMs = Math.min(wakeAtMs, first.createdAtMs + this.#settings.deliveryTimeoutMs);
     }
     if (Number.isFinite(wakeAtMs))
-      this.#timer = this.#connection.platform.timers.after(Math.max(0, wakeAtMs - nowMs), () => this.#turn());
+      this.#timer = this.#connection.platform.timers.after(Math.max(0, wakeAtMs - nowMs), () => this.#sendRound());
   }
 
   /** Rejects batches that waited too long, or whose partition is gone. */
@@ -243,7 +243,7 @@ export class Sender {
     const { acks, requestTimeoutMs, deliveryTimeoutMs, transactionalId } = this.#settings;
     const oldestMs = Math.min(...batches.map(({ batch }) => batch.createdAtMs));
     const timeoutMs = Math.max(1, Math.min(requestTimeoutMs, Math.ceil(oldestMs + deliveryTimeoutMs - nowMs)));
-    this.#underWay += 1;
+    this.#requestsInFlight += 1;
     const request = { nodeId, stream, partitions: batches.map(({ batch }) => batch) };
     this.#late.sent(request);
     stream.send((correlationId) => ({ correlationId, acks, timeoutMs, transactionalId, partitions }), timeoutMs, {
@@ -259,7 +259,7 @@ export class Sender {
   }
 
   #responded(batches: readonly Sent[], response: ProduceResponse): void {
-    this.#underWay -= 1;
+    this.#requestsInFlight -= 1;
     for (const [index, sent] of batches.entries()) {
       const result = response.partitions[index];
       const matches = result?.partition === sent.batch.partition;
@@ -271,7 +271,7 @@ export class Sender {
   }
 
   #callFailed(batches: readonly Sent[], error: RpcError, wasSent: boolean): void {
-    this.#underWay -= 1;
+    this.#requestsInFlight -= 1;
     if (this.#closed) return;
     for (const sent of batches) this.#retryOrFail(sent, { kind: 'call', error, sent: wasSent }, error.message);
     this.#events.progressed();

@@ -26,7 +26,7 @@ interface WritesContext {
   readonly writing: () => void;
 }
 
-/** The abort decides the outcome of these, so the failure of the transaction says more. */
+/** Error codes that are reported as the transaction's failure. Their own outcome may be unknown, but the abort settles it. */
 const requestFailures: ReadonlySet<string> = new Set(['requestFailed', 'connectionFailed', 'timedOut']);
 
 export class ConditionalWrites implements TransactionalWriter {
@@ -38,7 +38,7 @@ export class ConditionalWrites implements TransactionalWriter {
   #cause: unknown;
   /** The ids of the appends that were stored before. */
   readonly #repeatedIds = new Set<string>();
-  /** Those of them whose `isRepeated` the application has read. */
+  /** The repeated ids whose `isRepeated` the application has read. */
   readonly #checkedIds = new Set<string>();
   #hasStoredWithId = false;
   #hasStoredWithoutId = false;
@@ -129,17 +129,17 @@ export class ConditionalWrites implements TransactionalWriter {
   /** The error that prevents the commit, although each write has succeeded. */
   refuseCommit(hasRecords: boolean): OttlaClientError | undefined {
     // An event must not commit without its job. A program without events may catch a job that was never sent, and write a dead letter.
-    const refusal = (this.hasWritten ? this.#jobFailure : undefined) ?? this.#repetition(hasRecords);
+    const refusal = (this.hasWritten ? this.#jobFailure : undefined) ?? this.#repeatedCommandError(hasRecords);
     this.#cause ??= refusal;
     return refusal;
   }
 
   /**
-   * The debit of a repeated transfer stores nothing, so its credit would make money. Such writes are not dropped quietly, because they may
-   * be new. Beside a new command, they count as its own only if the application has checked each repetition. A loop that never reads
-   * `isRepeated` has also added the job of the repeated command.
+   * Refuses a commit that has both a deduplicated append and writes without an id. In a repeated transfer, the debit would be skipped
+   * and the credit stored twice. Those writes are not dropped quietly, because they may be new. They are allowed only if another append
+   * with an id was new, and the application has read `isRepeated` of every repeated one.
    */
-  #repetition(hasRecords: boolean): RepeatedCommandError | undefined {
+  #repeatedCommandError(hasRecords: boolean): RepeatedCommandError | undefined {
     if (!hasRecords && !this.#hasStoredWithoutId) return undefined;
     const refusedId = [...this.#repeatedIds].find((id) => !this.#hasStoredWithId || !this.#checkedIds.has(id));
     return refusedId === undefined ? undefined : new RepeatedCommandError(refusedId);

@@ -19,7 +19,7 @@ export class ConsumerOffsets {
   add(consumer: object, chosen?: readonly ChosenOffset[]): TransactionalPositions {
     const reader = transactionalReaderOf(consumer);
     this.#readers.set(consumer, reader);
-    // The positions may be behind the records of the aborted transaction. A commit would skip them forever (FAULT-113).
+    // This consumer was not rewound, so it may be past the records of the aborted transaction. A commit would skip them forever.
     if (this.#rewound?.has(consumer) === false)
       throw new TransactionFailedError(
         'an earlier transaction was aborted before the first sendOffsets, so the consumer must be rewound now',
@@ -35,7 +35,7 @@ export class ConsumerOffsets {
     if (added.length > 0) this.#readers = new Map(added.map(({ consumer, reader }) => [consumer, reader]));
   }
 
-  /** Also right if the outcome is unknown, because a consumer waits until the committed offsets are stable. */
+  /** Rewinds the consumers to their committed offsets. That is safe after an unknown outcome too, since they wait for stable offsets. */
   rewind(): void {
     this.#added = [];
     this.#rewound = new WeakSet(this.#readers.keys());

@@ -67,7 +67,7 @@ export class Transactions<Key, Value> {
   readonly #consumers = new ConsumerOffsets();
   #state = initialState;
   #identity: HeldIdentity = { producerId: -1 as ProducerId, producerEpoch: -1 };
-  #last: Begun | undefined;
+  #latestTransaction: Begun | undefined;
   #calling: Promise<OttlaClientError | undefined> | undefined;
   #isClosing = false;
   #renewal: Timer | undefined;
@@ -117,22 +117,22 @@ export class Transactions<Key, Value> {
   /** Called before each send. Throws unless a transaction is open and can still commit. */
   writing(): void {
     this.#beginWrite();
-    if (this.#last !== undefined) this.#last.hasRecords = true;
+    if (this.#latestTransaction !== undefined) this.#latestTransaction.hasRecords = true;
   }
 
   #beginWrite(): void {
     if (this.#state.phase === 'fenced') this.#assertUsable();
-    if (this.#state.phase !== 'open' && this.#last?.appends?.isAdmitting !== true)
+    if (this.#state.phase !== 'open' && this.#latestTransaction?.appends?.isAdmitting !== true)
       throw new InvalidStateError(
         'a producer with a transactionalId sends only in a transaction; use producer.transaction(async (tx) => …)',
       );
-    if (this.#last?.failure !== undefined) throw this.#last.failure;
+    if (this.#latestTransaction?.failure !== undefined) throw this.#latestTransaction.failure;
     if (!this.#state.hasWrites) this.#step({ kind: 'wrote' });
   }
 
   /** The commit waits for this write, and reports its failure. So nobody else has to handle the returned promise. */
   track<Result>(write: Promise<Result>): Promise<Result> {
-    const begun = this.#last;
+    const begun = this.#latestTransaction;
     if (begun === undefined || this.#state.phase !== 'open') return write;
     const tracked = write.catch((thrown: unknown) => {
       throw this.#fail(begun, asClientError(thrown, 'a write'));
@@ -147,7 +147,7 @@ export class Transactions<Key, Value> {
   async finish(): Promise<void> {
     this.#isClosing = true;
     // After a failure, the coordinator aborts at the timeout of the transaction.
-    if (this.#last !== undefined) await this.#abort(this.#last).catch(() => undefined);
+    if (this.#latestTransaction !== undefined) await this.#abort(this.#latestTransaction).catch(() => undefined);
   }
 
   close(): void {
@@ -173,11 +173,16 @@ export class Transactions<Key, Value> {
     }
     this.#step({ kind: 'opened' });
     this.#parts.opened(this.#identity);
-    this.#last = { identity: this.#identity, pending: new Set(), offsets: Promise.resolve(), hasRecords: false };
-    return this.#last;
+    this.#latestTransaction = {
+      identity: this.#identity,
+      pending: new Set(),
+      offsets: Promise.resolve(),
+      hasRecords: false,
+    };
+    return this.#latestTransaction;
   }
 
-  /** A pool replaces a lost id unnoticed, but only before the application's callback has run. */
+  /** Whether an idle pooled id should be checked first. A pool can replace a lost id silently only before the callback has run. */
   #mayHaveLostPooledId(): boolean {
     const { connection, transactionalId } = this.#parts;
     const idleMs = Math.abs(connection.platform.clock.wallMs() - this.#renewedAtMs);
@@ -212,7 +217,7 @@ export class Transactions<Key, Value> {
     return withTransactionalWriter(handle, begun.appends);
   }
 
-  /** `send(record).then(transaction.commit)` passes a value that is no options. */
+  /** Checks the options only if they have a signal, because `send(record).then(transaction.commit)` passes the send's result. */
   async #abortable(name: string, options: AbortOptions | undefined, work: () => Promise<void>): Promise<void> {
     return abortable(options?.signal ? this.#parts.checks.signalOf(name, options) : undefined, work);
   }
@@ -247,7 +252,7 @@ export class Transactions<Key, Value> {
   }
 
   async #commit(begun: Begun): Promise<void> {
-    if (begun === this.#last && this.#state.phase === 'idle' && this.#state.due === 'commit') {
+    if (begun === this.#latestTransaction && this.#state.phase === 'idle' && this.#state.due === 'commit') {
       this.#step({ kind: 'ending' });
       begun.ending = this.#conclude(begun, true);
     }
@@ -296,14 +301,14 @@ export class Transactions<Key, Value> {
 
   /** `init` has repeated a commit whose outcome was unknown. The next `commit` of that transaction reports the result. */
   #learnOutcome(error: OttlaClientError | undefined): void {
-    const [begun, { outcome }] = [this.#last, this.#state];
+    const [begun, { outcome }] = [this.#latestTransaction, this.#state];
     if (begun?.outcome !== 'unknown' || outcome === 'unknown') return;
     begun.outcome = outcome;
     const isCommitted = outcome === 'committed';
     begun.ending = isCommitted
       ? Promise.resolve()
       : Promise.reject(new TransactionFailedError('it was aborted', error));
-    // The application need not ask.
+    // The application may never call `commit` again, so avoid an unhandled rejection.
     begun.ending.catch(() => undefined);
   }
 
@@ -334,7 +339,7 @@ export class Transactions<Key, Value> {
     let error: OttlaClientError | undefined;
     for (let { due } = this.#state; due !== undefined; due = this.#state.due) {
       const about = `${due} of transactionalId ${transactionalId}`;
-      const call = new DueCall(this.#parts, due, this.#last?.appends?.hasWritten === true);
+      const call = new DueCall(this.#parts, due, this.#latestTransaction?.appends?.hasWritten === true);
       const request = () => ({ transactionalId, ...this.#identity, call: call.content });
       try {
         const noResponse = (): void => this.#step({ kind: 'noResponse' });
