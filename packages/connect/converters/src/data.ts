@@ -69,11 +69,11 @@ export function checkedInteger(value: unknown, type: keyof typeof integerBits): 
   throw new DataError(`the number is no exact ${type}`);
 }
 
-/** A number if that is exact. */
+/** Converts a bigint to a number if that loses nothing. */
 export const narrowed = (value: bigint): number | bigint =>
   Number.isSafeInteger(Number(value)) ? Number(value) : value;
 
-/** Undefined unless the schema is that of a decimal. */
+/** The scale of a decimal's schema; undefined for any other schema. */
 export function scaleOf({ type, name, parameters }: Schema): number | undefined {
   if (name !== logicalNames.decimal || type !== 'bytes') return undefined;
   const scale = Number(parameters?.['scale']);

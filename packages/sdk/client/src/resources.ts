@@ -67,7 +67,10 @@ export class Resources implements SharedResources {
     return this.#pool.channel(options);
   }
 
-  /** A request that creates topics may take long, and must not create those of a consumer. Quotas depend on the client id. */
+  /**
+   * Joins a part's request to the shared one, or returns undefined if the part must send it itself. A request that creates topics may
+   * take long, and must not create those of a consumer. Quotas depend on the client id.
+   */
   readMetadata(
     request: GetMetadataRequest,
     part: Pick<ClientSettings, 'clientId' | 'requestTimeoutMs'>,

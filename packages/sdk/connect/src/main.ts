@@ -47,10 +47,10 @@ export function createPluginContext(options: ContextOptions = {}): PluginContext
   };
 }
 
-/** With those of the harnesses, which pass their options on. */
+/** The known options, including those of the test harnesses, which pass theirs on. */
 const optionNames = ['connector', 'signal', 'logger', 'directories', 'warned', 'tolerant', 'reader', 'topicIdOf'];
 
-/** A fixture is passed as the options, so a name that resembles no option is its own member. The default logger is silent. */
+/** Warns only of names close to an option, since a whole fixture may be passed. It avoids the logger, which is silent by default. */
 function warnOfMisspellings(options: ContextOptions): void {
   for (const name of Object.keys(options)) {
     const meant = optionNames.includes(name) ? undefined : nearestName(name, optionNames);
@@ -77,7 +77,7 @@ export function warn(context: PluginContext, message: string, waitingTopic?: str
 
 function warningsIn(logger: Logger, warned: ContextOptions['warned']): Warn {
   const warnings = new Set<string>();
-  /** Those beyond the limit, the oldest first. One moves up when a shown one ends. */
+  /** The warnings beyond `warningsMax`, oldest first. One is shown when a shown warning ends. */
   const surplus = new Set<string>();
   const waiting = new Map<string, string>();
   let hasForgotten = false;

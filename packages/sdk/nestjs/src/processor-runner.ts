@@ -9,7 +9,7 @@ import { handlesSigterm } from './main.ts';
 import type { QueueRegistry } from './queue-registry.ts';
 import { type WorkerHost, workerOf } from './worker-host.ts';
 
-/** An application context can enable its hooks only after its workers have started, and a short test needs none. */
+/** The delay of the warning about missing shutdown hooks. An application context enables them after its workers have started. */
 const hooksGraceMs = 60_000;
 
 /** Runs the workers and listeners of the decorated providers, from the start of the application to its shutdown. */
@@ -82,7 +82,7 @@ export class ProcessorRunner implements OnModuleInit, OnModuleDestroy {
     if (queue === undefined) return;
     const emit = (event: WorkerEvent, ...values: unknown[]): boolean =>
       this.#emit(provider, 'workerEvents', event, values);
-    // A later error of these attempts, such as a result that is too large, has not failed them.
+    // The attempts that have emitted `completed` or `failed`. A later error, such as a too large result, is emitted as `error`.
     const ended = new WeakSet<Job>();
     const handler = async (job: Job): Promise<unknown> => {
       const host = provider.isScoped
@@ -107,7 +107,7 @@ export class ProcessorRunner implements OnModuleInit, OnModuleDestroy {
       this.#logger.warn(`${subject} of queue ${queue.name}: ${inspect(error)}`);
       return undefined;
     };
-    // A worker warns of an `onStalled` that its queue would never call.
+    // Pass `onStalled` only if it is used, because a worker warns of one that its queue would never call.
     const hasStalledMethod = provider.workerEvents?.some(({ event }) => event === 'stalled') === true;
     const emitStalled = (job: Job): unknown => {
       emit('stalled', job);

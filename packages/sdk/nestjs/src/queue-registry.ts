@@ -103,10 +103,10 @@ export class QueueRegistry implements OnApplicationShutdown {
     this.client = defaults.client ?? new Client(Object.fromEntries(common));
   }
 
-  /** With two sets of options for one name, the order of the modules would decide which one the worker gets. */
+  /** Returns the queue of this name. Refuses differing options, or the order of the modules would decide which ones the worker gets. */
   register(options: RegisterQueueOptions<Duration>): AnyQueue {
     const { name, topic = name, ...rest } = options;
-    // With `bootstrapServers: process.env.UNSET`, the queue would otherwise connect to localhost instead of the cluster of `forRoot`.
+    // Drop undefined options, or `bootstrapServers: process.env.UNSET` would mean localhost instead of the cluster of `forRoot`.
     const own = Object.fromEntries(Object.entries<unknown>(rest).filter(([, value]) => value !== undefined));
     const entry = this.#queues.get(name) ?? { options, queue: newQueue(topic, this.#withDefaults(own)) };
     if (!isDeepStrictEqual(entry.options, options))
@@ -119,7 +119,7 @@ export class QueueRegistry implements OnApplicationShutdown {
 
   /** Nest calls this hook after it has closed the HTTP server, so the last requests can still add jobs. */
   async onApplicationShutdown(): Promise<void> {
-    // A consumer of the client may still add jobs to a queue that has connections of its own.
+    // Close the client first, because its consumers may still add jobs to a queue that has connections of its own.
     await this.client
       .close(this.closeTimeoutMs)
       .finally(() => Promise.all([...this.#queues.values()].map(({ queue }) => queue.close(this.closeTimeoutMs))))

@@ -78,7 +78,7 @@ export async function importSchemas(
     const all = (await source.versions(subject, { deleted: true })).toSorted((a, b) => a - b);
     const live = await source.versions(subject).catch(ifMissing([]));
     const mode = await target.mode(subject);
-    // An import that was killed has left its mode.
+    // Remember the mode to restore. `IMPORT` is left over from an import that was killed, so it is not restored.
     subjects.set(subject, { all, live, mode: mode === 'IMPORT' ? undefined : mode });
     await target.setMode(subject, 'IMPORT');
     const own = differences(await source.config(subject), {});

@@ -173,7 +173,7 @@ export class RegistryCalls {
     );
   }
 
-  /** A client whose addresses all lead to one standby or drill is meant to use it. A silent address may be that of the primary. */
+  /** Stops asking for the primary once every address has refused as the same cluster: the client is meant to use that standby or drill. */
   #noteRefusal(url: URL, clusterId: string): void {
     this.#refusals.set(url, clusterId);
     if (this.#servers.every((server) => this.#refusals.get(server.url) === clusterId)) this.#asksForPrimary = false;

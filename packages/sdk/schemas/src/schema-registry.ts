@@ -222,7 +222,7 @@ export async function parseWith(
   const found = new Map<string, ReferencedSchema>();
   const pending = [...references];
   for (const { name, subject, version } of pending) {
-    // `parseSchema` refuses the surplus.
+    // Stop loading beyond the limit. `parseSchema` then reports that there are too many references.
     if (found.has(name) || found.size > referencesMax) continue;
     const referenced = await registry.version(subject, version, { deleted: true });
     found.set(name, { name, text: referenced.schema });
@@ -230,7 +230,7 @@ export async function parseWith(
   }
   const source = { type, text: schema, references: [...found.values()] };
   const parsed = await parseSchema(source);
-  // Message indexes count in our stored form. The text of another registry can have `map<>` before a nested message.
+  // Parse the normalized text again, since message indexes refer to it. Another registry's text can have `map<>` before a nested message.
   return type === 'PROTOBUF' && parsed.text !== schema ? parseSchema({ ...source, text: parsed.text }) : parsed;
 }
 

@@ -211,24 +211,24 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
       const codec = await codecOf(await this.#parse('', () => this.#schema as Schema));
       const subject = subjectOf(this.#options, topic, part, codec.name);
       const found = await registry[autoRegister ? 'register' : 'lookUp'](subject, this.#schema, { normalize });
-      // The stored text may order nested messages and the entries of maps differently, and readers count in that one.
+      // The stored text may order nested messages and the entries of maps differently, and message indexes must refer to it.
       const isNested = (codec.indexes?.length ?? 0) > 1;
       const stored = isNested ? await codecOf(await parseWith(registry, await registry.schema(found.id))) : codec;
       return framed(stored, schemaIdIn === 'header' ? found.guid : found.id);
     } catch (cause) {
-      if (!isOfSchema(cause)) throw cause;
+      if (!isSchemaProblem(cause)) throw cause;
       throw new SerializationError(`the schema for the ${part} of ${topic} is invalid: ${messageOf(cause)}`, { cause });
     }
   }
 
-  /** Rejects unless the record itself is at fault. */
+  /** Loads the codecs for a writer's schema. An unknown or invalid schema is returned as a `problem`; other failures reject. */
   async #reading(id: number | string, topic: string, part: RecordPart): Promise<Reading> {
     const reader = await this.#reader(topic, part);
     try {
       const writer = await parseWith(this.#registry, await this.#registry.schema(id));
       return { codecs: await loadCodecs(writer, { reader, allowsBacktracking: true }) };
     } catch (thrown) {
-      if (isOfSchema(thrown)) return { problem: `schema ${id}: ${messageOf(thrown)}`, untilMs: Infinity };
+      if (isSchemaProblem(thrown)) return { problem: `schema ${id}: ${messageOf(thrown)}`, untilMs: Infinity };
       if (!(thrown instanceof RegistryError) || thrown.errorCode !== schemaNotFound) throw thrown;
       return { problem: `the registry has no schema ${id}`, untilMs: nowMs() + unknownSchemaKeptMs };
     }
@@ -254,7 +254,7 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
 
 const nowMs = (): number => platformOf({}).clock.monotonicMs();
 
-const isOfSchema = (thrown: unknown): boolean => thrown instanceof SchemaError || thrown instanceof CodecError;
+const isSchemaProblem = (thrown: unknown): boolean => thrown instanceof SchemaError || thrown instanceof CodecError;
 
 export function schemaHeaderOf({ part, headers }: DeserializerContext): Uint8Array | undefined {
   return headers.length === 0
@@ -267,7 +267,7 @@ function schemaIdOf(bytes: Uint8Array, header: Uint8Array | undefined): number |
   return id ?? guid ?? '';
 }
 
-/** The default registry belongs to the node on this machine that has the default ports. */
+/** Throws unless the client uses the local node with the default ports, because the default registry belongs to that node. */
 function refuseOtherCluster({ bootstrapServers }: ClientOptions<Duration>): void {
   const servers = resolveClientOptions(bootstrapServers === undefined ? {} : { bootstrapServers }).bootstrapServers;
   if (servers.some(({ host, port }) => port === 9093 && ['127.0.0.1', 'localhost', '::1'].includes(host))) return;

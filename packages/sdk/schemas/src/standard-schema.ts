@@ -84,8 +84,8 @@ interface Form {
 }
 
 /**
- * The best form comes first: Zod's patterns with flags are left out, and dates are text. A subject may refuse that change by its level, its
- * mode or an ACL, if it has such a pattern without its flags, or allows any value for a date. A program that wrote to it then still can.
+ * The JSON Schemas to try to register, best first: without Zod's patterns that have flags, and with dates as text. The others are for a
+ * subject that has such a pattern, or any value for a date, and refuses a change. A program that wrote to it before then still can.
  */
 function formsOf(schema: StandardSchema, registry: SchemaRegistry | string): [Form, ...Form[]] {
   const formOf = (document: object, keepsPatterns: boolean): Form => ({
@@ -187,7 +187,7 @@ function valueIn(schema: StandardSchema, text: string): unknown {
   }
 }
 
-/** It changes `value`. Each further pass follows the change of some text into a date, so the loop ends. */
+/** Validates `value`, and turns text into dates in place where Zod expects them. Each further pass has converted one, so the loop ends. */
 function checkedWithDates(schema: StandardSchema, value: unknown): unknown {
   const holder = { value };
   for (;;) {

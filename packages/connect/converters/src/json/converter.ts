@@ -132,7 +132,7 @@ function decoderOf(
   };
 }
 
-/** The schema is most of a record, so it is recognized by its bytes and not parsed again. */
+/** Caches the schemas of envelopes. The schema is most of a record, so it is recognized by its bytes and not parsed again. */
 class Envelopes {
   readonly #options: JsonOptions;
   readonly #byText = new Map<string, Reading>();
@@ -146,7 +146,7 @@ class Envelopes {
     return this.#byText.get(text) ?? remember(this.#byText, text, readingOf(parseMarked(text), this.#options));
   }
 
-  /** Undefined unless the envelope has the layout that converters write. */
+  /** The fast way to decode an envelope. Returns undefined unless it has the exact layout that converters write. */
   openUsual(topic: string, bytes: Buffer): SchemaAndValue | undefined {
     if (bytes[bytes.length - 1] !== closingBrace || bytes[opening.length - 1] !== openingBrace) return undefined;
     let last = this.#lastByTopic.get(topic);

@@ -91,7 +91,7 @@ export const replaceField: TransformPlugin = definePartTransform({
   },
 });
 
-/** Removes the fields that get no name. */
+/** Renames each field with `nameOf`, and removes those for which it returns undefined. */
 export function renaming(nameOf: (name: string) => string | undefined): Change {
   const schemaOf = bySchema((schema: Schema) => {
     const fields = fieldsOf(schema).map((field) => ({ ...field, name: nameOf(field.name) }));

@@ -21,7 +21,7 @@ import { isStruct, mismatch } from '../data.ts';
 export const kafkaPackage = 'org.apache.kafka.connect.transforms';
 export const commonPackage = 'com.github.jcustenborder.kafka.connect.transform.common';
 
-/** Here a default never replaces a null. */
+/** Fixes Kafka's setting to false, because in Ottla a field's default never replaces a null. */
 export const keepsNulls: Readonly<Record<string, readonly string[]>> = { 'replace.null.with.default': ['false'] };
 
 /** The new key or value. `value` is not null. */

@@ -221,7 +221,7 @@ function addedFields(references: readonly Reference[], envelope: Schema): Field[
   });
 }
 
-/** Undefined if the event has no such field. */
+/** The value of the referenced field; undefined if the event has no such field. */
 function valueAt({ struct, field }: Reference, event: Struct): unknown {
   const parent = struct === undefined ? undefined : event[struct];
   if (parent === null) return null;

@@ -2,7 +2,7 @@
 import { shown } from '../arguments/arguments.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 
-/** Registered, because a program can contain two copies of this module. */
+/** The symbol is in the global registry, because a program can contain two copies of this module. */
 const key = Symbol.for('ottla.producer.transactionalWriter');
 
 /** Lets `transactionalWriterOf` find the writer of this transaction, also in a copy of it. Its public API does not show it. */
@@ -13,7 +13,7 @@ export function withTransactionalWriter<Transaction extends object>(
   return Object.assign(transaction, { [key]: writer });
 }
 
-/** Undefined if the value is no transaction. */
+/** The writer of a transaction; undefined if the value is not a transaction. */
 export function optionalWriterOf(transaction: unknown): TransactionalWriter | undefined {
   return (transaction as Partial<Record<symbol, TransactionalWriter>> | null | undefined)?.[key];
 }
@@ -50,6 +50,6 @@ export interface TransactionalWriter {
 export interface LentSequence {
   /** The producer's next sequence number in the partition. */
   readonly baseSequence: number;
-  /** The write has stored so many records. */
+  /** Reports how many records the write has stored, which advances the sequence number. */
   advance(recordCount: number): void;
 }

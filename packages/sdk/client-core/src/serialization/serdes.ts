@@ -71,7 +71,7 @@ function ofType<Value>(value: Value, type: 'string' | 'number' | 'bigint'): Valu
   throw new TypeError(`it is ${shown(value)}; this serializer needs a ${type} or null`);
 }
 
-/** Functions and symbols have no JSON. */
+/** The JSON text of a value. Throws for a function or a symbol, which has none. */
 function jsonOf(value: unknown): string {
   const text = writeJson(value);
   if (text !== undefined) return text;
@@ -80,7 +80,7 @@ function jsonOf(value: unknown): string {
 
 let jsonBuffer: Uint8Array | undefined;
 
-/** `encode` reads the text twice, to measure it first. A character has up to three bytes. */
+/** Encodes short text in a reused buffer, since `encode` reads it twice to measure it. A UTF-16 unit takes up to three bytes. */
 function bytesOfJson(text: string): Uint8Array {
   if (3 * text.length > jsonBufferBytes) return encoder.encode(text);
   jsonBuffer ??= new Uint8Array(jsonBufferBytes);

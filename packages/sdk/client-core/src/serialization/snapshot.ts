@@ -14,7 +14,7 @@ interface Saved {
   readonly prototype: object | null;
   /** The objects that contain this one. */
   readonly parents: object[];
-  /** Shared by all objects below one class instance. The entity of an ORM may refer to its whole connection pool. */
+  /** How many more members may be copied below one class instance. It is limited because an ORM's entity may refer to a whole pool. */
   readonly allowance: { members: number } | undefined;
 }
 
@@ -102,7 +102,7 @@ function sizeOf(value: object): number {
   return kindOf(value) === 'Object' ? Object.keys(value).length : ((value as { size?: number }).size ?? 0);
 }
 
-/** Names and values in one list. */
+/** The contents of an object or collection, for comparing and visiting: its names and values in one list. */
 function membersOf(value: object): readonly unknown[] {
   if (Array.isArray(value)) return value;
   const kind = kindOf(value);

@@ -80,11 +80,11 @@ export class OutboxTable {
   readonly #queries: PoolQueries;
   readonly #rows: string;
   readonly #identity: string;
-  /** The row `i`. A restore beside 0.7.0 can leave several, and a join with all of them would repeat each job. */
+  /** SQL for the first identity row, as `i`. A restore while 0.7.0 runs can leave several, and a join with all would repeat each job. */
   readonly #firstIdentity: string;
-  /** A condition on the row `o`. */
+  /** An SQL condition: an earlier row with the topic and key of the row `o` was rejected, so `o` must wait. */
   readonly #isBlocked: string;
-  /** When missing tables are created. Undefined while they exist. */
+  /** The earliest time to create missing tables: at once at the start, later if they were dropped. Undefined while they exist. */
   #createAtMs: number | undefined = -Infinity;
 
   constructor(settings: OutboxSettings, { clock, timers }: ClientPlatform) {
@@ -108,6 +108,7 @@ export class OutboxTable {
     );
     if (found?.tables !== '2') await this.#create(found?.schemas === '1');
     this.#createAtMs = undefined;
+    // This statement changes no row. It fails if the user may not delete or update.
     if (relay)
       await this.#query(
         `with d as (delete from ${this.#rows} where false) update ${this.#rows} set error = null where false`,
@@ -168,14 +169,14 @@ export class OutboxTable {
       order by b.seq`,
       [cluster],
     );
-    // A process that has started since then has another lock, and would publish the same rows.
+    // Stop if the identity has changed: a process that started since then takes another lock, and would publish the same rows.
     if (found[0]?.outbox !== identity.id)
       throw new InvalidStateError(`the tables of outbox ${identity.name} were emptied or created again`);
     if (found[0].server !== identity.server)
       throw new InvalidStateError(`the database of outbox ${identity.name} has restarted, so its relay starts again`);
     const rows = found.filter(({ seq }) => (seq as string | null) !== null);
     if (rows.every((row) => row.cluster !== null)) return rows;
-    // The relays of two clusters must not both take such a row.
+    // Claim the rows that have no cluster yet, so that the relays of two clusters do not both publish them.
     await this.#query(`update ${this.#rows} set cluster = $1 where cluster is null`, [cluster]);
     return this.next(identity, cluster);
   }
