@@ -23,7 +23,8 @@ type Options = Pick<CancelRunOptions, 'active' | 'cleanUp'>;
 export async function cancelRun(journals: Journals, queue: string, id: string, options: Options): Promise<boolean> {
   const jobs = journals.parts.admin.queues.jobs(queue, queue);
   const job = await jobs.get(id, { record: false });
-  if (job === undefined) return false;
+  // Behind an open transaction, a job is unknown by its `customId`. It has not started, and `cancel` waits for it.
+  if (job === undefined) return jobs.cancel(id, { active: options.active === true });
   const journal = journals.of(queue);
   const runId = runIdOf(jobs.knownLife, job.id);
   if (options.cleanUp === true && ['ready', 'active', 'delayed', 'blocked'].includes(job.state)) {

@@ -15,7 +15,8 @@ export async function promoteRun(journals: Journals, queue: string, id: string):
   const { admin, platform } = journals.parts;
   const jobs = admin.queues.jobs(queue, queue);
   const job = await jobs.get(id, { record: false });
-  if (job?.state !== 'delayed') return { wasDelayed: false };
+  // Behind an open transaction, a delayed job is unknown or ready, and `promote` waits for it.
+  if (job?.state !== 'delayed') return { wasDelayed: await jobs.promote(id) };
   const log = new RunLog(journals.of(queue), runIdOf(jobs.knownLife, job.id));
   const { steps, waitsInSteps } = await describeLog(log, job);
   const untilMs = platform.clock.wallMs();

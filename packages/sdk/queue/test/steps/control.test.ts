@@ -2,6 +2,7 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { StepFailedError, StepQueue } from '../../src/index.ts';
 import { advance, endOffset, nowMs, queueOf, settle, sleep, stop } from '../virtual-queues.ts';
+import { FrozenProcess } from './frozen-process.ts';
 import { begin, dayMs, run, startWithSteps, stepQueueOf, working } from './step-queues.ts';
 
 beforeEach(() => startWithSteps());
@@ -111,6 +112,29 @@ describe('a cancellation', () => {
       'delayed waiting',
     ]);
     expect(events.sort()).toEqual(refunds);
+  });
+
+  test('keeps a running child that has not heard of it from adding a grandchild', async () => {
+    const parts = queueOf();
+    const queue = stepQueueOf();
+    const process = new FrozenProcess(Infinity);
+    const frozen = stepQueueOf({ platform: process.platform }, 'branches');
+    frozen.work(async (job) => {
+      await job.step('pause', () => undefined).then(() => process.stop());
+      await job.children('leaves', parts, [{ data: '' }]);
+    });
+    const branches = stepQueueOf({}, 'branches');
+    queue.work((job) => job.children('branch', branches, [{ data: '' }]));
+    const id = await begin(queue, '');
+
+    await settle(queue.cancel(id));
+    process.continue();
+    await advance(3_000);
+
+    expect([(await settle(branches.getJob('0-0')))?.state, (await settle(parts.counts())).ready]).toEqual([
+      'cancelled',
+      0,
+    ]);
   });
 
   test('gives the handler the result of a step that ignores it, and a failed refund leaves the job dead', async () => {

@@ -86,3 +86,28 @@ test.each([
   expect(stops.length).toBeGreaterThan(30);
   expect(stops).toEqual(expect.arrayContaining(['Work', 'AppendToKeys', 'Transact', 'Produce', 'ChangeJob']));
 });
+
+test('a step with one attempt that fails starts once, before whichever write its worker is killed', async () => {
+  const queue = stepQueueOf(options);
+  const starts: string[] = [];
+  const work = (process?: FrozenProcess) =>
+    new StepQueue<string>('runs', { ...connection(), ...options, ...(process && { platform: process.platform }) }).work(
+      (job) => job.step('post', () => Promise.reject(new Error(`failure ${starts.push(job.id)}`)), { attempts: 1 }),
+      { onError: () => undefined },
+    );
+  for (let writes = 0, isKilled = true; isKilled; writes += 1) {
+    const process = new FrozenProcess(writes);
+    work(process);
+    const id = await settle(queue.add(''));
+    await advance(1_000);
+    isKilled = process.stoppedAt !== undefined;
+    process.kill();
+
+    const worker = work();
+    await expect(settle(queue.result(id, { timeout: '1m' }))).rejects.toThrow('step post has failed');
+    await settle(worker.close());
+  }
+
+  expect(starts).toEqual([...new Set(starts)]);
+  expect(starts.length).toBeGreaterThan(2);
+});
