@@ -150,6 +150,7 @@ class AuthenticatedCall implements RpcStreamHandler<unknown> {
       .catch((thrown: unknown) => this.#abort(asRpcError(thrown)));
   }
 
+  /** Starts the handler once the login is decided. Aborts the call instead if the login has failed or ended, or if this site refuses it. */
   #begin({ caller, refusal }: Authentication): void {
     if (refusal !== undefined) {
       const kafkaCode = refusal.isRetriable ? undefined : ErrorCode.SASL_AUTHENTICATION_FAILED;

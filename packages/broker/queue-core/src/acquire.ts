@@ -1,4 +1,7 @@
-/** Selects the records of a delivery. */
+/**
+ * Selects the records of a delivery. A holder is the connection or stream that gets them. A suspect is a record that may crash its
+ * worker. `mayBegin` is whether records may have their first delivery.
+ */
 import { assert } from '@ottla/base';
 import type { QueueParts } from './changes.ts';
 import { deliveredCheckpointCharsMax, dyingRecordsMax, recordsPerStepMax } from './limits.ts';
@@ -31,9 +34,9 @@ export function levelFor(parts: QueueParts, holder: Holder, mayBegin: boolean): 
 }
 
 /**
- * All records have the same priority. A delivery is read in the order of the offsets and cut at a size, so older records
- * could otherwise push an urgent one out of it again and again. For the same reason, the records that a fair queue has
- * got back are delivered without others.
+ * Locks up to `recordsMax` ready records for the holder, within the limits of the queue and of their keys. All records have the same
+ * priority. A delivery is read in the order of the offsets and cut at a size, so older records could otherwise push an urgent one out of it
+ * again and again. For the same reason, the records that a fair queue has got back are delivered without others.
  */
 export function acquire(
   parts: QueueParts,
@@ -128,7 +131,7 @@ function suspectsMax(room: number, deliveries: number, deliveriesMax: number): n
   return Math.max(1, Math.floor(room / 2 ** Math.max(1, deliveries - Math.ceil(deliveriesMax / 2))));
 }
 
-/** Ascending, although an unparked record may have been taken after a later one. */
+/** Merges held offsets into ranges. It sorts them first, because an unparked record may have been taken after a later one. */
 export function rangesOf({ records: { table }, locks }: QueueParts, offsets: number[]): AcquiredRange[] {
   const ranges: (AcquiredRange & { endOffset: number })[] = [];
   for (const offset of offsets.sort((one, other) => one - other)) {

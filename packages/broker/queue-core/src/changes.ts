@@ -15,7 +15,9 @@ export interface QueueParts {
   readonly locks: Locks;
 }
 
-/** The held records of the page get locks with these terms, and their stored workers. False if the page cannot be read. */
+/**
+ * Restores the records of a stored page. Held ones get locks with these terms and their stored workers. False if the page is unreadable.
+ */
 export function restorePage({ records, intake, locks }: QueueParts, page: StoredPage, terms: LockTerms): boolean {
   const { table, rules, unseen } = records;
   const runs = decodePage(page);
@@ -62,6 +64,7 @@ export function restorePage({ records, intake, locks }: QueueParts, page: Stored
   return true;
 }
 
+/** Whether every record of the acknowledgement is still locked for this holder or worker, in the delivery that it refers to. */
 export function holds(
   { records, locks }: QueueParts,
   holder: Holder,
@@ -89,7 +92,10 @@ function appliesTo(lock: Lock, holder: Holder, { id }: WorkerProfile, one: Ackno
   return isOwn || id === undefined || lock.workerId === undefined;
 }
 
-/** The holder must hold the records. */
+/**
+ * Applies the verdict to each record of the range: it renews or ends the lock, and moves the record to its next phase. The holder must hold
+ * the records.
+ */
 export function apply(parts: QueueParts, holder: Holder, worker: WorkerProfile, one: Acknowledgement): void {
   const { startOffset, endOffset, verdict, reason, stack, delayMs, value } = one;
   const { records, locks } = parts;
@@ -129,7 +135,7 @@ export function apply(parts: QueueParts, holder: Holder, worker: WorkerProfile, 
   }
 }
 
-/** A long job that advances between the deployments that kill it is not what crashes its workers, so its stalls start from zero. */
+/** A changed checkpoint also resets the stalls of the job. A job that makes progress is unlikely to be what crashes its workers. */
 function saveCheckpoint({ checkpoints, stalls, table }: Records, offset: number, value: string): void {
   if (value !== checkpoints.of(offset) && stalls.of(offset) !== undefined) {
     stalls.delete(offset);
@@ -169,7 +175,10 @@ function eventOf(
   return verdict === 'renew' && value !== undefined ? { kind: 'progress', value, error: '' } : undefined;
 }
 
-/** A postponed delivery has begun, so it still counts for the rate limits. */
+/**
+ * Takes back the delivery of a held record, so that it does not use up an attempt. A postponed delivery has begun, so it still counts for
+ * the rate limits.
+ */
 export function undoDelivery(
   { records, intake }: QueueParts,
   offset: number,

@@ -1,6 +1,7 @@
 /**
  * A debounced record replaces the waiting records with its id (`duplicates.ts`), and a held one as soon as that returns from its
- * worker (`Records.offerAfter`). This file adds the deadline of a burst, and a return that happens during a load.
+ * worker (`Records.offerAfter`). This file handles two further cases: the deadline (`maxWaitMs`) of a burst, which is a series of
+ * records that replace each other, and a held record that returns while a new leader still reads the log.
  */
 import { Phase, Trait } from './record-table.ts';
 import type { Records } from './state/records.ts';
@@ -43,7 +44,10 @@ function deadlineOf({ table, takenIds }: Records, offset: number, nowMs: number)
   return takenIds.deadlineOf(offset) ?? (table.phase(offset) === Phase.available ? nowMs : Infinity);
 }
 
-/** After a load, the failure of a record can arrive before the debounced record behind it is read again. */
+/**
+ * Drops the earlier records with this id that are back from a worker. After a load, the failure of a record can arrive before the debounced
+ * record behind it is read again.
+ */
 export function replaceFailed(records: Records, offset: number, customId: string): void {
   const { table, ids } = records;
   for (const other of ids.offsetsOf(customId))

@@ -1,4 +1,7 @@
-/** Decides whether a new record is kept, if it has an id or is a copy. Each record is decided once, so a load or a redrive drops none. */
+/**
+ * Decides whether a new record is kept, if it has an id or is a copy. A copy moves a waiting job to the end of the log (`moves.ts`).
+ * Each record is decided once, so a load or a redrive drops none.
+ */
 import { replaceUntilDeadline } from './debounce.ts';
 import { Phase, Trait } from './record-table.ts';
 import type { Records } from './state/records.ts';
@@ -33,7 +36,10 @@ export function dropIfDuplicate(
   return false;
 }
 
-/** Since it was copied, the record may have been cancelled, promoted or delivered, or a record with its key or id may have been added. */
+/**
+ * Whether a copy may still replace this record. Since it was copied, the record may have been cancelled, promoted or delivered, or a record
+ * with its key or id may have been added.
+ */
 function isMovable(
   { table, chains, ids, checkpoints }: Records,
   offset: number,
@@ -48,6 +54,10 @@ function isMovable(
   return phase === Phase.waiting || phase === Phase.available;
 }
 
+/**
+ * Drops the record and returns true if another one has its id. Otherwise the record stays, replaces the earlier records that its options
+ * allow it to, and takes the id for `periodMs`.
+ */
 function dropIfIdIsTaken(records: Records, offset: number, options: RecordOptions, dueMs: number | undefined): boolean {
   const { customId } = options;
   if (customId === undefined) return false;

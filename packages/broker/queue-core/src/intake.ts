@@ -6,12 +6,13 @@ import { limitsKeys } from './rules.ts';
 import type { Records } from './state/records.ts';
 import type { FinishedRead, RecordOptions, RecordRun, WantedRead } from './types.ts';
 
+/** A group of known records whose keys and delays must be read from the log again; see `WantedRead`. */
 type Pass = Exclude<WantedRead['pass'], 'new'>;
 
 const isKeyless = (state: number): boolean => (state & Flag.keyless) !== 0;
 
 /** The records of each pass. */
-const tests: Readonly<Record<Pass, (state: number, deliveries: number) => boolean>> = {
+const belongsToPass: Readonly<Record<Pass, (state: number, deliveries: number) => boolean>> = {
   begun: (state, deliveries) => deliveries > 0 && hasUnknownKey(state),
   again: hasUnknownKey,
   recent: isKeyless,
@@ -33,7 +34,12 @@ export class Intake {
   nextOffset: number;
   readonly #records: Records;
   /** No record of a pass is below its offset. */
-  readonly #from: Record<Pass, number> = { begun: Infinity, again: Infinity, recent: Infinity, keyless: Infinity };
+  readonly #firstOffsetOf: Record<Pass, number> = {
+    begun: Infinity,
+    again: Infinity,
+    recent: Infinity,
+    keyless: Infinity,
+  };
   #prefersNew = false;
 
   constructor(records: Records, nextOffset: number) {
@@ -43,12 +49,12 @@ export class Intake {
 
   /** Whether the keys and ids of all records below `nextOffset` are read. */
   get knowsKeys(): boolean {
-    return tests[this.#pass() ?? 'keyless'] === isKeyless;
+    return belongsToPass[this.#currentPass() ?? 'keyless'] === isKeyless;
   }
 
   /** Whether the keys of all held records are read. */
   get knowsHeldKeys(): boolean {
-    return this.#pass() !== 'begun';
+    return this.#currentPass() !== 'begun';
   }
 
   /** The record is not delivered before its key and delay are read. */
@@ -57,14 +63,14 @@ export class Intake {
     table.setState(offset, table.state(offset) | Flag.unread | (hasNoKey ? Flag.keyless : 0));
     const byAge = offset >= this.nextOffset - rereadOffsets.length ? 'recent' : 'keyless';
     const pass = hasNoKey ? byAge : table.deliveries(offset) > 0 ? 'begun' : 'again';
-    this.#from[pass] = Math.min(this.#from[pass], offset);
+    this.#firstOffsetOf[pass] = Math.min(this.#firstOffsetOf[pass], offset);
   }
 
   nextRead(wantsNew: boolean): WantedRead | undefined {
-    const pass = this.#pass();
+    const pass = this.#currentPass();
     return wantsNew && (this.#prefersNew || pass === undefined)
       ? { pass: 'new', startOffset: this.nextOffset, length: Infinity }
-      : pass && this.#near(pass);
+      : pass && this.#rereadOf(pass);
   }
 
   /** The other kind of read comes next, so that one damaged batch does not stop both. */
@@ -80,26 +86,27 @@ export class Intake {
   }
 
   /** The first pass that has records. */
-  #pass(): Pass | undefined {
+  #currentPass(): Pass | undefined {
     return passes.find((pass) => {
-      if (this.#from[pass] === Infinity) return false;
-      this.#from[pass] = this.#records.table.first(this.#from[pass], tests[pass]);
-      return this.#from[pass] < Infinity;
+      if (this.#firstOffsetOf[pass] === Infinity) return false;
+      this.#firstOffsetOf[pass] = this.#records.table.first(this.#firstOffsetOf[pass], belongsToPass[pass]);
+      return this.#firstOffsetOf[pass] < Infinity;
     });
   }
 
-  /** The finished records between distant unfinished ones are not read. */
-  #near(pass: Pass): WantedRead {
+  /** The next read of a pass. The finished records between distant unfinished ones are not read. */
+  #rereadOf(pass: Pass): WantedRead {
     const { table } = this.#records;
     const { gap, length } = rereadOffsets;
-    const startOffset = this.#from[pass];
+    const startOffset = this.#firstOffsetOf[pass];
     let endOffset = startOffset + 1;
-    const test = tests[pass];
+    const test = belongsToPass[pass];
     while (endOffset - startOffset < length && table.first(endOffset, test, endOffset + gap) < endOffset + gap)
       endOffset += gap;
     return { pass, startOffset, length: endOffset - startOffset };
   }
 
+  /** Adds the records behind `nextOffset`. One with a key or id is marked as unread while the keys of earlier records are unknown. */
   #admitNew({ startOffset, endOffset, runs, removed = 0 }: FinishedRead, wallMs: number): void {
     if (startOffset > this.nextOffset) return;
     const { table, totals } = this.#records;
@@ -118,7 +125,7 @@ export class Intake {
     this.nextOffset = Math.max(this.nextOffset, endOffset);
   }
 
-  /** Compaction may have removed an original in favour of its copy, which has the same key. */
+  /** Notes the offsets without a record as unseen. Compaction may have removed an original there in favour of its copy. */
   #noteGaps(runs: readonly RecordRun[], endOffset: number): void {
     const { unseen } = this.#records;
     let offset = this.nextOffset;
@@ -130,10 +137,10 @@ export class Intake {
   }
 
   #admitAgain({ startOffset, endOffset, runs }: FinishedRead, pass: Pass, wallMs: number): void {
-    if (this.#from[pass] < startOffset) return;
+    if (this.#firstOffsetOf[pass] < startOffset) return;
     const records = this.#records;
     const { table } = records;
-    const test = tests[pass];
+    const test = belongsToPass[pass];
     let index = 0;
     let offset = table.first(startOffset, test);
     for (; offset < endOffset; offset = table.first(offset + 1, test)) {
@@ -144,7 +151,7 @@ export class Intake {
       // Compaction has removed the record.
       else if (table.phase(offset) <= Phase.waiting) records.lose(offset);
     }
-    this.#from[pass] = offset;
+    this.#firstOffsetOf[pass] = offset;
   }
 
   #admit(offset: number, { key, dueMs, options }: RecordRun, wallMs: number): void {

@@ -51,7 +51,7 @@ export class Jobs {
     return this.#parts.records.history.read(fromSequence, bytesMax);
   }
 
-  /** Whether the delay and the options of this offset are known. */
+  /** Whether the leader has read the key, delay and options of this record from the log. */
   isRead(offset: number): boolean {
     return offset < this.#parts.intake.nextOffset && (this.#parts.records.table.state(offset) & Flag.unread) === 0;
   }
@@ -105,6 +105,7 @@ export class Jobs {
     return state === 'dying' ? { startedMs, finishedMs: end?.atMs ?? last?.atMs } : { startedMs };
   }
 
+  /** The status from the table if the record is unfinished or dead, otherwise from the event of its end. */
   #untimedStatus(offset: number): JobStatus {
     const { table, history, checkpoints, stalls } = this.#parts.records;
     if (offset >= this.#parts.intake.nextOffset) return { offset, state: 'ready', waitsFor: 'read', attempts: 0 };

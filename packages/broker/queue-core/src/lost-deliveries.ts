@@ -26,7 +26,7 @@ export class LostDeliveries {
     this.#parts = parts;
   }
 
-  /** `delayMs` replaces the back-off. */
+  /** Ends the lost delivery of a held record, as the table above says. `delayMs` replaces the back-off. */
   end(offset: number, delayMs: number | undefined): void {
     const { records, locks } = this.#parts;
     const { workerName, workerId = 0, isReserved, startedMs } = locks.of(offset) as Lock;
@@ -49,6 +49,7 @@ export class LostDeliveries {
     } else records.retry(offset, isOfWorker && !hasStarted ? { ...failure, delayMs: 0 } : failure);
   }
 
+  /** Puts back a record whose reservation has ended without `begin`. After several such lapses, the record becomes a suspect. */
   #lapse(offset: number, lapses: number): void {
     if (this.#lapses.size >= lapsedReservationsMax.records) this.#lapses.clear();
     this.#lapses.set(offset, lapses);

@@ -55,7 +55,10 @@ export function needsKeys({ bytes: [kind = 0] }: StoredPage, rules: QueueRules):
   return (kind & Kind.ids) !== 0 || (readsKeys(rules) && (kind & Kind.keyless) === 0);
 }
 
-/** Without `hasRoom`, the reasons of dying records are left out. The next leader then writes a general one. */
+/**
+ * The stored form of a page; empty if all its records are finished. Without `hasRoom`, the reasons of dying records are left out. The next
+ * leader then writes a general one.
+ */
 export function encodePage(records: Records, locks: Locks, index: number, hasRoom: boolean): Uint8Array {
   const { table, rules } = records;
   const [pageStart, pageEnd] = [index * pageOffsets, (index + 1) * pageOffsets];
@@ -186,6 +189,7 @@ function sinceMsOf({ table, deaths }: Records, offset: number, phase: number): n
   return phase === Phase.available && table.hasOwnTime(offset) ? table.time(offset) : 0;
 }
 
+/** Groups the unfinished and dead records of a page into runs of neighbours whose stored fields are equal. */
 function runsOf(records: Records, locks: Locks, pageStart: number): StoredRun[] {
   const { table, causes, cancellations, rules } = records;
   const runs: StoredRun[] = [];

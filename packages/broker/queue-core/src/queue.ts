@@ -90,10 +90,11 @@ export class Queue {
   readonly #parts: QueueParts;
   readonly #memory: QueueMemory;
   readonly #brokerCount: () => number;
+  /** This queue's part of the numbers in `#memory`, as of their last update. */
   #counted = { bytes: 0, deadBytes: 0, historyBytes: 0, takenIdBytes: 0, moveBytes: 0 };
   readonly #lostDeliveries: LostDeliveries;
-  /** Only a write shows whether the store has gained enough memory from forgotten records. */
-  #mayForget = true;
+  /** Dead records are forgotten at most once per write, because only a write shows whether the store has gained enough memory. */
+  #mayForgetDead = true;
   #mayEvictIds = true;
   /** No unfinished record is below this offset. */
   #startOffset = 0;
@@ -134,7 +135,7 @@ export class Queue {
       isReserved: false,
     };
     const isRead = pages.every((page) => this.#pages.restore(page, terms));
-    this.#measure();
+    this.#updateMemoryUse();
     return isRead;
   }
 
@@ -188,7 +189,7 @@ export class Queue {
 
   /** Whether new records are not read, because this node or the store has no memory for more unfinished ones. */
   get isFull(): boolean {
-    const isShort = this.#isShort || Math.max(this.#records.chains.size, this.#records.ids.size) >= keysMax;
+    const isShort = this.#isMemoryShort || Math.max(this.#records.chains.size, this.#records.ids.size) >= keysMax;
     return isShort && this.#records.table.count(isUnfinished) >= unfinishedRecordsMin;
   }
 
@@ -215,7 +216,7 @@ export class Queue {
 
   /** Whether the queue only waits for times: no record is ready, held or dying, and no memory is lacking. */
   get isResting(): boolean {
-    return this.#locks.size + this.#records.causes.size + this.readyCount === 0 && !this.#isShort;
+    return this.#locks.size + this.#records.causes.size + this.readyCount === 0 && !this.#isMemoryShort;
   }
 
   /** How close the taken ids are to the limit of this partition or of this node, from 0 to 1. */
@@ -271,7 +272,7 @@ export class Queue {
     this.#records.now = now;
     this.#records.moves.bytesMax = this.readsAhead ? this.#counted.moveBytes + this.#spareMoveBytes : 0;
     this.#intake.admit(read, now.wallMs);
-    this.#measure();
+    this.#updateMemoryUse();
   }
 
   readFailed(read: WantedRead): void {
@@ -306,7 +307,7 @@ export class Queue {
 
   /** False for a checkpoint that the shell must refuse. */
   hasRoomFor({ verdict, startOffset, value = '' }: Acknowledgement): boolean {
-    return verdict !== 'checkpoint' || this.#records.checkpoints.hasRoom(startOffset, value, this.#isShort);
+    return verdict !== 'checkpoint' || this.#records.checkpoints.hasRoom(startOffset, value, this.#isMemoryShort);
   }
 
   receivePermits(grant: PermitGrant, now: Moment): void {
@@ -370,7 +371,7 @@ export class Queue {
     this.#expire(this.#locks.offsetsOf(this.#locks.acquiredBy(workerId)));
   }
 
-  /** Ends the locks and waits whose time is over. */
+  /** Ends the locks and waits whose time is over, and trims the history, the taken ids and the dead records to their limits. */
   advance(now: Moment): void {
     this.#records.now = now;
     this.#expire(this.#locks.expired(now.monotonicMs));
@@ -385,13 +386,13 @@ export class Queue {
       Math.max(historyBytesMin, Math.min(historyBytesMax, history.largestListBytes + spareBytes)),
     );
     this.#trimTakenIds(now);
-    const mustForget = this.isStoreFull || (this.#isShort && deadBytes > deadMemoryShare * bytesMax);
-    const excess = this.#mayForget && mustForget ? this.#records.table.count(isDead) - deadRecordsMin : 0;
+    const mustForget = this.isStoreFull || (this.#isMemoryShort && deadBytes > deadMemoryShare * bytesMax);
+    const excess = this.#mayForgetDead && mustForget ? this.#records.table.count(isDead) - deadRecordsMin : 0;
     if (excess > 0) {
       this.#records.forgetDead(Math.min(excess, forgottenPerWriteMax));
-      this.#mayForget = false;
+      this.#mayForgetDead = false;
     }
-    this.#measure();
+    this.#updateMemoryUse();
   }
 
   /** The time until `advance` has something to do; Infinity if it has nothing. */
@@ -477,7 +478,7 @@ export class Queue {
 
   written(write: QueueWrite): void {
     this.#pages.written(write);
-    this.#mayForget = true;
+    this.#mayForgetDead = true;
     this.#mayEvictIds = true;
   }
 
@@ -488,14 +489,14 @@ export class Queue {
 
   /** Returns the queue's share of the memory. No input may follow. */
   close(): void {
-    this.#measure({ bytes: 0, deadBytes: 0 }, 0, 0, 0);
+    this.#updateMemoryUse({ bytes: 0, deadBytes: 0 }, 0, 0, 0);
   }
 
   get #spareMoveBytes(): number {
     return (movesMemoryShare * this.#memory.bytesMax) / this.#brokerCount() - this.#memory.moveBytes;
   }
 
-  get #isShort(): boolean {
+  get #isMemoryShort(): boolean {
     return this.#memory.usedBytes >= this.#memory.bytesMax || this.isStoreFull;
   }
 
@@ -521,7 +522,7 @@ export class Queue {
     return ready.levels.reduce((first, level) => Math.min(first, ready.firstOffset(level, mayBegin)), Infinity);
   }
 
-  #measure(
+  #updateMemoryUse(
     { bytes, deadBytes }: Pick<Records, 'bytes' | 'deadBytes'> = this.#records,
     historyBytes = this.#records.history.bytes,
     takenIdBytes = this.#records.takenIds.bytes,

@@ -107,12 +107,12 @@ export class RecordTable {
   readonly #counts = new Int32Array(2 * Flag.keyless);
   /** The states that have occurred, which are few of the possible ones. */
   readonly #states = new Set<number>();
-  /** A column of traits counts as half. */
+  /** The number of optional arrays (times, links, keys, traits) in all pages, for `bytes`. An array of traits counts as half. */
   #columns = 0;
   #parked = 0;
   #timedPages = 0;
   #begun = 0;
-  #last: Page | undefined;
+  #cachedPage: Page | undefined;
 
   get bytes(): number {
     return this.#pages.size * estimatedBytes.page + this.#columns * estimatedBytes.column;
@@ -241,6 +241,7 @@ export class RecordTable {
     return this.#find(offset)?.traits?.some((traits) => (traits & trait) !== 0) === true;
   }
 
+  /** The shifts extract the bits of `Trait.priorityMask` with their sign. */
   priority(offset: number): number {
     return (this.traits(offset) << 21) >> 29;
   }
@@ -320,10 +321,10 @@ export class RecordTable {
   }
 
   #find(offset: number): Page | undefined {
-    const last = this.#last;
+    const last = this.#cachedPage;
     if (last !== undefined && offset >= last.startOffset && offset < last.startOffset + pageOffsets) return last;
-    this.#last = this.#pages.get(pageOf(offset));
-    return this.#last;
+    this.#cachedPage = this.#pages.get(pageOf(offset));
+    return this.#cachedPage;
   }
 
   /** The index in `#sorted` of the first page that ends above the offset. */
@@ -361,7 +362,7 @@ export class RecordTable {
     this.#columns -= Number(page.times !== undefined) + Number(page.links !== undefined);
     this.#columns -= Number(page.keys !== undefined) + 0.5 * Number(page.traits !== undefined);
     this.#timedPages -= Number(page.times !== undefined);
-    this.#last = undefined;
+    this.#cachedPage = undefined;
   }
 
   #column(): Float64Array {

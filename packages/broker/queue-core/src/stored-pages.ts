@@ -77,8 +77,8 @@ export class StoredPages {
   }
 
   /**
-   * The lists come first. If a leader dies between two writes, a job may run again, but no finished job lacks its result. Checkpoints
-   * come last, so such a job still has its checkpoint.
+   * Encodes the changed pages, as many as fit into one write. The lists come first. If a leader dies between two writes, a job may run
+   * again, but no finished job lacks its result. Checkpoints come last, so such a job still has its checkpoint.
    */
   take(hasRoom: boolean): QueueWrite {
     const { records, intake } = this.#parts;
@@ -136,7 +136,10 @@ export class StoredPages {
     return offsets !== undefined;
   }
 
-  /** The originals end at once. Otherwise one could be cancelled or delivered before its copy is read. Those of undone moves return. */
+  /**
+   * Makes the table agree with the stored moves. Replaced originals end at once, or one could be cancelled or delivered before its copy is
+   * read. The original of an undone move stands for its job again.
+   */
   #restoreMoves(page: StoredPage): boolean {
     const { records, intake } = this.#parts;
     const { table } = records;

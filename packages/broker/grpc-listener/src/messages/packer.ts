@@ -102,6 +102,7 @@ function closed(parts: GrpcListenerParts, batch: OpenBatch): PackedBatch {
   };
 }
 
+/** The record's own partition, else that of its key, else the next for keyless records. An error if the record is invalid. */
 function choosePartition(
   parts: GrpcListenerParts,
   record: PublishRecord,

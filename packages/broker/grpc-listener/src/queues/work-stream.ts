@@ -152,6 +152,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     return Math.ceil(this.#parts.platform.clock.monotonicMs());
   }
 
+  /** Handles the first message: checks the worker and its queue, opens its session, and sends its first heartbeat to the group. */
   #start(start: WorkStart | undefined): ProtocolOutcome | undefined {
     if (start === undefined) return outcome(ErrorCode.INVALID_REQUEST, 'The first message must have `start`.');
     const { groupId, topic: name, requiredConfigs, workerId } = start;
@@ -228,6 +229,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
     this.#heartbeat = services.queues.sharedTimers.aligned(waitMs, () => this.#run(this.#sendHeartbeat(started)));
   }
 
+  /** Applies the outcomes of one message, and confirms them with a code for each. Confirmations keep the order of the messages. */
   #confirm(outcomes: readonly WorkOutcome[], stops: boolean): void {
     const { session, topicId } = this.#started as Started;
     const codes = outcomes.map(
@@ -287,6 +289,7 @@ class WorkCall implements RpcStreamHandler<WorkRequest> {
       .map((inquiry) => ({ ...inquiry, ranges: workRangesOf(inquiry.ranges) }));
   }
 
+  /** Acquires and delivers records while the worker has room for more, one request at a time. It pauses if a quota is exceeded. */
   #take(): void {
     this.#inquireSoon();
     // A cancellation must not overtake the delivery of its record.

@@ -96,6 +96,7 @@ export class CommitLoop {
     this.#writesInFlight -= 1;
   }
 
+  /** Lets each ready log begin its next group of appends. The groups that the journal takes become one journal record. */
   #pass(): void {
     const logs = this.#ready;
     if (logs.length === 0) return;

@@ -66,6 +66,7 @@ export function keyRecordBytes({ value, headers = [] }: Pick<NewRecord, 'value' 
   );
 }
 
+/** Reads one page of a key's records through the index. `isFull` means that the reader must ask for another page. */
 async function readRange(
   index: KeyIndex,
   key: KeyHash,

@@ -24,6 +24,7 @@ export function readLog(core: LogCore, request: ReadRequest): ReadOutcome | Prom
   return outcome instanceof Promise ? outcome.then(hide) : hide(outcome);
 }
 
+/** Reads written batches: as a range of a file if the request allows it, else from the tail in memory, else from the files. */
 function readStored(core: LogCore, request: ReadRequest, hasOpened = false): ReadOutcome | Promise<ReadOutcome> {
   const outOfRange = checkRange(core, request.startOffset);
   if (outOfRange !== undefined) return outOfRange;

@@ -51,6 +51,7 @@ export async function recoverSegment(core: LogCore, segment: Segment, tail: Segm
   }
 }
 
+/** Scans the batches. At an invalid one, it skips the damage if those bytes had been synced, and otherwise truncates the file. */
 async function recoverFrom(
   core: LogCore,
   segment: Segment,
@@ -98,8 +99,8 @@ interface Unsynced {
 /**
  * Makes the recovered bytes durable. A sync alone is not sufficient. If a sync failed before the restart, the operating
  * system may keep the bytes in its page cache, treat them as clean, and never write them. So all bytes that may be
- * affected are written again unchanged, and the file size is set again. These are the last two groups, or with policy
- * `os` everything after the checkpoint.
+ * affected are written again unchanged, and the file size is set again. These are the last `unsyncedBytesMax`, or with
+ * policy `os` everything after the checkpoint.
  */
 async function syncAnew(core: LogCore, file: FileHandle, what: Unsynced): Promise<void> {
   const { to, flushPolicy } = what;
@@ -154,7 +155,10 @@ async function findSynced(core: LogCore, segment: Segment, at: Break): Promise<n
   return next ?? at.tail.sizeBytes;
 }
 
-/** The maximum number of bytes that policy `group` leaves unsynced: two groups (INV-PLOG-2). */
+/**
+ * The maximum number of bytes that policy `group` leaves unsynced. A group is the appends that are written and synced together. One can be
+ * in its sync while the next is written (INV-PLOG-2).
+ */
 function unsyncedBytesMax(core: LogCore): number {
   return 2 * Math.max(GROUP_BYTES_MAX, core.settings.maxMessageBytes);
 }
@@ -180,19 +184,19 @@ async function findLast(core: LogCore, segment: Segment, at: Break): Promise<num
  * Whether a later segment begins with a valid batch. Such a segment was only written after this one had been synced.
  */
 async function hasLaterBatch(core: LogCore, segments: readonly SegmentName[]): Promise<boolean> {
-  for (const segment of segments) if (await beginsRight(core, segment)) return true;
+  for (const segment of segments) if (await startsWithValidBatch(core, segment)) return true;
   return false;
 }
 
-async function beginsRight(core: LogCore, segment: SegmentName): Promise<boolean> {
+async function startsWithValidBatch(core: LogCore, segment: SegmentName): Promise<boolean> {
   const rules = storedBatchRules(core.shared.ports.crc32c);
   const path = core.pathOf(segment);
   const range = { from: 0, to: (await core.shared.ports.files.stat(path))?.size ?? 0 };
   const found: boolean[] = [];
   await core.shared.filePool.use(path, (file) =>
     scanBatches(file, range, ({ bytes, at, sizeBytes }) => {
-      const isRight = validateBatch(bytes, at, at + sizeBytes, rules) === undefined;
-      found.push(isRight && batchBaseOffset(bytes, at) >= segment.baseOffset);
+      const isValid = validateBatch(bytes, at, at + sizeBytes, rules) === undefined;
+      found.push(isValid && batchBaseOffset(bytes, at) >= segment.baseOffset);
       return false;
     }),
   );
@@ -211,7 +215,7 @@ async function findBatch(core: LogCore, segment: Segment, at: Break): Promise<nu
         !resemblesBatch(chunk, candidate, { least: segment.endOffset, bytesLeft: at.tail.sizeBytes - from - candidate })
       )
         continue;
-      if (await isRightBatch(at.file, from + candidate, { size: batchSizeBytes(chunk, candidate), rules }))
+      if (await isValidBatchAt(at.file, from + candidate, { size: batchSizeBytes(chunk, candidate), rules }))
         return from + candidate;
     }
     from += got - batchHeaderBytes + 1;
@@ -231,7 +235,7 @@ function resemblesBatch(
   return baseOffset >= bounds.least && baseOffset - bounds.least <= RELATIVE_OFFSET_MAX;
 }
 
-async function isRightBatch(
+async function isValidBatchAt(
   file: FileHandle,
   position: number,
   what: { readonly size: number; readonly rules: BatchRules },

@@ -152,6 +152,7 @@ function timesIn(core: LogCore, bytes: Uint8Array, at: number): RecordTimes | Re
   }
 }
 
+/** Checks a batch against the state of its producer. Returns a refusal, the offsets of a duplicate, or undefined if it may be appended. */
 function checkProducer(
   core: LogCore,
   bytes: Uint8Array,
@@ -253,6 +254,7 @@ function ownBytes(core: LogCore, batches: Uint8Array, { bufferRef }: AppendOptio
   return { bytes: batches, bufferRef };
 }
 
+/** Appends checked batches: rolls the segment if needed, assigns the offsets, and passes the bytes to the tail and the writer. */
 function take(core: LogCore, writer: GroupWriter, kept: NewBytes, options: AppendOptions): AppendOutcome {
   const { bytes, bufferRef } = kept;
   const isReplica = options.origin === 'replica';

@@ -60,6 +60,7 @@ export function isCopyOf({ mirror }: TopicState, sourceTopicId: TopicId): boolea
   return mirror?.sourceTopicId === sourceTopicId || mirror?.sourceTopicId === noTopicId;
 }
 
+/** Plans which topics to create, grow or reconfigure so that they match the source, with notices about what is not copied. */
 export function planTopics(
   image: MetadataImage,
   mirror: MirrorState,

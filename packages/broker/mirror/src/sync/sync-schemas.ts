@@ -23,6 +23,7 @@ import { whyNotFollowed } from './reverted-source.ts';
 import { changeNotes, type HttpGet, type SyncContext } from './sync-context.ts';
 import type { SyncResult, SyncRun } from './sync-run.ts';
 
+/** Reads the followed subjects from the source's registry, plans the changes, and applies them here. A check only rehearses them. */
 export async function syncSchemas(run: SyncRun): Promise<SyncResult> {
   const { context, config, mirror, isCheck } = run;
   const { metadata } = context;

@@ -34,6 +34,7 @@ export async function syncTopics(run: SyncRun): Promise<SyncResult & { readonly 
   return { count: topics.length, topics, notices };
 }
 
+/** Submits the config changes, new partitions and new topics of the plan. Returns a notice for each one that is rejected. */
 async function perform({ context, mirror, isCheck: validateOnly }: SyncRun, plan: TopicsPlan): Promise<Notice[]> {
   const notices: Notice[] = [];
   const report = (what: string, items: readonly { name: string; outcome: ProtocolOutcome }[]): void => {

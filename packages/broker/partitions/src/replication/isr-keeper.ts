@@ -136,6 +136,7 @@ export class IsrKeeper {
     this.#offline.handOver();
   }
 
+  /** Submits a change of the ISR. While its result is unknown, it is repeated until it commits or the partition epoch changes. */
   async #propose(partition: Partition, proposal: IsrProposal): Promise<void> {
     const { metadata, nodeId } = this.#options;
     const { isr } = proposal;

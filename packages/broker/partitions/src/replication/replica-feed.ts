@@ -122,6 +122,9 @@ export class ReplicaFeed {
     return this.#context.mayJoin;
   }
 
+  /**
+   * Starts to feed a partition to the follower from the end of its log. Otherwise responds with a refusal, or with where the logs diverge.
+   */
   #subscribe(request: ReplicaSubscription): void {
     const { id, topicId, partition: index, leaderEpoch, endOffset, durableEndOffset } = request;
     const { partitions, nowMs } = this.#context;
@@ -217,6 +220,7 @@ export class ReplicaFeed {
     });
   }
 
+  /** Sends the batches of a read against the follower's credit: a large read in pieces, and small ones gathered into messages. */
   #send(subscription: FeedSubscription, outcome: ReadOutcome): void {
     subscription.isQueued = false;
     if (outcome.kind !== 'batches') {

@@ -36,7 +36,10 @@ const expiredEvent = {
   ranMs: -1,
 } as const;
 
-/** What has happened to records, beyond their phase. No record depends on it to run, so its oldest entries go when memory is short. */
+/**
+ * The events, results, last errors and progress of a queue's records. No record needs them to run, so the oldest are dropped when memory is
+ * short.
+ */
 export class History {
   /** The newest event is never deleted, so the sequence of a reader stays valid at the next leader. */
   readonly events: StoredList<JobEvent> = new StoredList<JobEvent>(

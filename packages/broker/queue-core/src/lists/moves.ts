@@ -21,7 +21,9 @@ export interface RestoredJob extends MovedJob {
 }
 
 /**
- * The records of each moved job, for as long as it can run or be redriven. A restore or an unclean election can remove the copy 9,000
+ * A job is moved when a copy of its record, later in the log, replaces the original.
+ * This list has the records of each moved job, for as long as it can run or be redriven.
+ * A restore or an unclean election can remove the copy 9,000
  * of record 5, and 5 must then stand for the job again. So no move is forgotten; one that cannot be remembered is refused.
  *
  * A job has one entry, which an interrupted write cannot divide. The list is stored before the pages of records, and overrules them in
@@ -40,7 +42,7 @@ export class Moves {
   /** The entries of `list` by their last offsets, and their first offsets. */
   readonly #byLast = new Map<number, MovedJob>();
   readonly #firsts = new Set<number>();
-  /** The record that has returned for each copy that the last load did not know. */
+  /** For each copy whose move the last load has undone, the earlier record that stands for the job again. */
   readonly #returned = new Map<number, number>();
 
   mayAdd(original: number): boolean {
@@ -64,7 +66,7 @@ export class Moves {
     if (job !== undefined && job.deadUntilMs !== deadUntilMs) this.list.update(job, { deadUntilMs, deliveries });
   }
 
-  /** Unless the record was moved itself, its job has ended, and none of its records may return. Returns the first offset of a moved job. */
+  /** Forgets the moves of the job whose last record this is, and returns its first offset. Undefined for any other record. */
   ended(offset: number): number | undefined {
     const job = this.list.size === 0 ? undefined : this.#byLast.get(offset);
     if (job === undefined) return undefined;

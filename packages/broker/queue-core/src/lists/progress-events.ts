@@ -4,8 +4,8 @@ import type { JobEvent } from '../types.ts';
 import { bytesOf, type StoredList } from './stored-list.ts';
 
 /**
- * Drops the progress in a list of events before the outcomes, which ten reports for each job would otherwise push out. Some progress
- * always stays, or none would reach a listener once outcomes have filled the list.
+ * Trims the progress events of a list before its outcomes. Otherwise ten progress reports for each job would push the outcomes out. Some
+ * progress always stays, or none would reach a listener once outcomes have filled the list.
  */
 export class ProgressEvents {
   readonly #events: StoredList<JobEvent>;

@@ -24,7 +24,9 @@ export class Unseen {
   /** Its only entry is the stored `below`. A reset deletes it with all other pages. */
   readonly bound: StoredList<Bound> = new StoredList<Bound>(ListKind.unseen, { sequence: 0, offset: 0 });
   readonly gaps: StoredList<Gap> = new StoredList<Gap>(ListKind.gaps, { sequence: 0, startOffset: 0, endOffset: 0 });
-  /** The latest of these records whose jobs have ended as copies. Splitting their gaps instead would push other gaps out. */
+  /**
+   * Recent exceptions to `has`: records whose jobs have already ended as copies. Splitting their gaps instead would push other gaps out.
+   */
   readonly excluded: StoredList<Bound> = new StoredList<Bound>(ListKind.excluded, { sequence: 0, offset: 0 });
   readonly #isStored: () => boolean;
   /** The newest entry of `gaps`, if it was added since the load. */

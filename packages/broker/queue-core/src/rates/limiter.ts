@@ -108,6 +108,7 @@ export class Limiter {
     const isAtLimit = this.limitOf(key) !== undefined;
     if (!isAtLimit && !this.lacksWindow(key)) return false;
     const parked = isAtLimit ? (this.#parked.get(key) ?? new PairHeap()) : this.#windowless;
+    // The rank sorts by priority, the highest first, and then by offset.
     parked.push(offset - table.priority(offset) * 2 ** 50, offset);
     if (isAtLimit) this.#parked.set(key, parked);
     else this.#unparkedOffset = -1;
@@ -124,6 +125,7 @@ export class Limiter {
     }
   }
 
+  /** Counts a new delivery against the rate of the queue and the limits of its key. A key of -1 means that the record has none. */
   acquired(offset: number): void {
     const { table, rules, now } = this.#records;
     const key = table.key(offset);

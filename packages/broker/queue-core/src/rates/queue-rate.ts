@@ -50,7 +50,7 @@ export class QueueRate {
   /** The number of deliveries that may begin now. */
   get room(): number {
     if (this.#max === 0) return Infinity;
-    return this.#needsPermits ? this.#unused : this.#free;
+    return this.#needsPermits ? this.#unusedPermits : this.#leftInWindow;
   }
 
   /** Whether the rate is known to be used up. */
@@ -83,7 +83,7 @@ export class QueueRate {
   /** The response of partition 0. */
   receive({ permits, endsInMs }: PermitGrant): void {
     // Workers may have put records back since the request.
-    const returned = this.#unused;
+    const returned = this.#unusedPermits;
     this.#wanted = 0;
     // A refusal does not tell when the permits at hand expire.
     if (permits === 0 && returned > 0) return;
@@ -115,19 +115,19 @@ export class QueueRate {
 
   /**
    * For partition 0. Refused partitions take turns, and each gets at most an equal part of the rate at once. Otherwise the
-   * partition with the shortest way would get every window while it has a backlog.
+   * partition with the lowest latency would get every window while it has a backlog.
    */
   grant(partition: number, wanted: number): PermitGrant {
     // The asking node may have applied a new limit before this one.
     if (this.#max === 0) return { permits: 0, endsInMs: permitRetryMs.othersFirst };
     this.#applicants.set(partition, { wanted });
-    if (this.#free <= 0) return { permits: 0, endsInMs: this.#endsInMs };
+    if (this.#leftInWindow <= 0) return { permits: 0, endsInMs: this.#endsInMs };
     const share = Math.ceil(this.#max / this.#applicants.size);
-    const permits = Math.min(wanted, share, this.#free - this.#keepForEarlier(partition, share));
+    const permits = Math.min(wanted, share, this.#leftInWindow - this.#keepForEarlier(partition, share));
     if (permits <= 0) return { permits: 0, endsInMs: permitRetryMs.othersFirst };
     this.#applicants.delete(partition);
     this.windows.take(windowKey, this.#records.now, permits);
-    assert(this.#free >= 0, 'the permits of a window are within the rate of the queue');
+    assert(this.#leftInWindow >= 0, 'the permits of a window are within the rate of the queue');
     return { permits, endsInMs: this.#endsInMs };
   }
 
@@ -155,11 +155,11 @@ export class QueueRate {
     return this.#partitionCount() > 1;
   }
 
-  get #unused(): number {
+  get #unusedPermits(): number {
     return this.#nowMs < this.#permits.endMs ? this.#permits.count : 0;
   }
 
-  get #free(): number {
+  get #leftInWindow(): number {
     return this.#max - (this.windows.of(windowKey)?.count ?? 0);
   }
 

@@ -2,8 +2,8 @@ import { assert } from '@ottla/base';
 import { endedIdsMax, estimatedBytes } from '../limits.ts';
 
 /**
- * The unfinished records with an id of the user's. It keeps the ids themselves, because two with the same hash would cost
- * a job. An id has several records only if one was kept behind a held one, or was redriven. Only the first may be delivered.
+ * The unfinished records that have a custom id. It keeps whole ids, because a hash collision would drop a job as a
+ * duplicate. An id has several records only if one was kept behind a held one, or was redriven. Only the first may be delivered.
  */
 export class CustomIds {
   /** In the order in which the records were read, like the chains of keys, so the two cannot wait for each other. No list is empty. */
@@ -71,7 +71,7 @@ export class CustomIds {
     this.#bytes += bytesOf(id);
   }
 
-  /** Returns the record that has become the first with the id. A record that the log has lost stands for no duplicate. */
+  /** Returns the record that has become the first with the id. With `isLost`, unread records do not become duplicates of this one. */
   remove(offset: number, isLost: boolean): number | undefined {
     const id = this.idOf(offset);
     if (id === undefined) return undefined;

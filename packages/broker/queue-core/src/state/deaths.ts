@@ -5,7 +5,7 @@ import { pageOf } from '../record-table.ts';
 /** Above any wall time until the year 3084, so a position in a page and a time fit into one safe integer. */
 const positionScale = 2 ** 45;
 
-/** A column in the table would cost 2 KB for a record that is alone in its page, as most dead ones are. */
+/** The dead records of one page. A column in the table would cost 2 KB for a record that is alone in its page, as most dead ones are. */
 interface DeadPage {
   /** For each record, its position in the page times `positionScale`, plus its time. Never empty. */
   readonly entries: number[];

@@ -55,7 +55,10 @@ export class ReadyRecords {
     return isFree(this.#table.state(offset)) && !this.#table.has(offset, Trait.parked);
   }
 
-  /** The lowest offset alone would not do: a retry that has just become due would hide the backlog behind it. */
+  /**
+   * Finds the candidates for the ready record that has waited longest. The lowest offset alone would not do: a retry that has just become
+   * due would hide the backlog behind it.
+   */
   findOldest(): OldestReady {
     const table = this.#table;
     let dueMs = Infinity;

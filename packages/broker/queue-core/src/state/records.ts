@@ -141,7 +141,7 @@ export class Records {
     return this.rules.storesWorkers && (isLast || this.stalls.areCounted || (table.state(offset) & Flag.suspect) !== 0);
   }
 
-  /** One obstacle of the record is gone. It gets ready if it has no other one. One that was put back keeps its turn. */
+  /** Queues the record for delivery unless something still blocks it. With `keepsTurn`, it needs no new turn of its key. */
   offer(offset: number, keepsTurn = false): void {
     if (!this.ready.isReady(offset)) return;
     if (this.ids.mustWait(offset)) this.table.setTrait(offset, Trait.parked, true);
@@ -329,6 +329,7 @@ export class Records {
     else this.finish(offset);
   }
 
+  /** The record waits until its dead letter is written. */
   die(offset: number, cause: Cause): void {
     this.table.setPhase(offset, Phase.dying);
     this.stamp(offset);
@@ -405,6 +406,7 @@ export class Records {
     if (next !== undefined) this.unpark(next);
   }
 
+  /** Makes a record finished or dead, and releases its id, its limits and the next record of its key. */
   #end(offset: number, phase: number): void {
     assert(this.table.phase(offset) !== Phase.finished, 'a record is finished once');
     this.table.setTrait(offset, Trait.parked, false);

@@ -92,6 +92,7 @@ export class ClockChecks {
     this.#report();
   }
 
+  /** Reads the clocks of these brokers, and passes them to this node's clock. The results are dropped if another comparison has begun. */
   async #compare(ids: readonly BrokerId[]): Promise<void> {
     const { clock } = this.#options;
     const comparison = {};

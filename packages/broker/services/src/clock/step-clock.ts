@@ -136,6 +136,7 @@ function onNoPeers(state: ClockState, hasOtherHosts: boolean, nowMs: number): vo
   state.clusterOffsetMs = undefined;
 }
 
+/** Decides by majority whether this node's clock agrees with the cluster. `pending` is the number of peers that may still respond. */
 function onCompared(state: ClockState, peers: readonly PeerClock[], pending: number): void {
   const near = (offsetMs: number): PeerClock[] =>
     peers.filter((peer) => Math.abs(peer.offsetMs - offsetMs) - peer.errorMs <= state.limits.skewMsMax);

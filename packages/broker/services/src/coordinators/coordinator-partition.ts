@@ -95,6 +95,7 @@ export class CoordinatorPartition<Input, Reply, Message = never> implements Read
     active?.close(ErrorCode.NOT_COORDINATOR);
   }
 
+  /** Replays the log into a new state machine, and starts the coordinator. A failed load is retried, and a superseded one is dropped. */
   async #load(): Promise<void> {
     this.#loads += 1;
     const load = this.#loads;

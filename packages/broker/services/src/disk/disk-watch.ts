@@ -136,6 +136,7 @@ export class DiskWatch {
     this.#step({ kind: 'compared', waitsMs: witnessesFor(image, nodeId).map((id) => waitsMs.get(id)) });
   }
 
+  /** Updates the health of the disk. If its phase changes, this logs the change, and withdraws the broker or lets it rejoin. */
   #step(input: DiskInput): void {
     if (this.#ticker === undefined) return;
     const before = this.#health.phase;

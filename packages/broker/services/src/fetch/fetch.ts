@@ -23,7 +23,8 @@ export interface OpenFetch {
   readonly respondNow: () => void;
 }
 
-const noRoom: ReadRoom = Object.freeze({ bytesMax: 0, rangeBytesMax: 0, minOneBatch: false });
+/** The byte limits for a partition that is left for the next response. */
+const noBytes: ReadRoom = Object.freeze({ bytesMax: 0, rangeBytesMax: 0, minOneBatch: false });
 const finishedFetch: OpenFetch = Object.freeze({ cancel: nothingToCancel, respondNow: () => undefined });
 
 /** The collaborators and settings of the service. */
@@ -50,7 +51,7 @@ export class FetchService {
   }
 
   /** Calls `respond` once, possibly before this returns, and never after a cancel. */
-  fetch(caller: Caller, request: FetchRequest, respond: (respond: FetchReply) => void): OpenFetch {
+  fetch(caller: Caller, request: FetchRequest, respond: (reply: FetchReply) => void): OpenFetch {
     return new Fetch(this.#context, { caller, request, respond }).begin();
   }
 
@@ -93,7 +94,7 @@ export function deadlineOf(
 interface FetchCall {
   readonly caller: Caller;
   readonly request: FetchRequest;
-  readonly respond: (respond: FetchReply) => void;
+  readonly respond: (reply: FetchReply) => void;
 }
 
 /**
@@ -117,8 +118,8 @@ class Fetch {
   #isLastRead = false;
   /** The current read has left out records that are available. */
   #hasMore = false;
-  /** The fetch should have waited, but there was no room for another waiting request. */
-  #hadNoRoom = false;
+  /** The fetch should have waited, but too many requests were waiting already. */
+  #wasPurgatoryFull = false;
   #results: FetchResult[] = [];
   #bytes = 0;
   /** The part of `#bytes` that is in ranges of files. */
@@ -182,7 +183,7 @@ class Fetch {
       }
       const item = partitions[next];
       if (item === undefined) break;
-      const room = this.#isFull ? noRoom : this.#memory.roomAfter(this.#bytes, this.#rangeBytes);
+      const room = this.#isFull ? noBytes : this.#memory.roomAfter(this.#bytes, this.#rangeBytes);
       const result = readPartition(this.#context, this.#call, item, room);
       if (result instanceof Promise) {
         this.#readHasYielded = true;
@@ -193,7 +194,7 @@ class Fetch {
       }
       this.#addResult(next, result);
     }
-    this.#finish();
+    this.#respondOrWait();
   }
 
   #continueRead(slot: number, result: FetchResult): void {
@@ -234,7 +235,11 @@ class Fetch {
     return this.#bytes >= this.#request.minBytes || (this.#hasMore && this.#bytes > 0);
   }
 
-  #finish(): void {
+  /**
+   * Ends a read. The fetch responds if it has enough bytes or may not wait, and has memory for them. If only the memory is missing, it
+   * waits, or after its last read responds without results.
+   */
+  #respondOrWait(): void {
     this.#reading = false;
     const { minBytes, partitions } = this.#request;
     if (this.#readHasYielded && this.#hasLostRight()) this.#readAgain();
@@ -275,7 +280,7 @@ class Fetch {
     this.#bufferRefs = [];
     this.#call.respond({
       isWithheld: false,
-      hadNoRoom: this.#hadNoRoom,
+      hadNoRoom: this.#wasPurgatoryFull,
       results: this.#results,
       bytes: this.#bytes,
       heldBytes: this.#memoryBytes,
@@ -308,7 +313,7 @@ class Fetch {
     const { waiting } = this.#context;
     if (this.#delayed === undefined) {
       const isLate = this.#deadlineMs <= waiting.after(0);
-      this.#hadNoRoom = !isLate && !waiting.hasRoomForReads;
+      this.#wasPurgatoryFull = !isLate && !waiting.hasRoomForReads;
       if (isLate || !waiting.takesReads) this.#read(true);
       else this.#park(lackingBytes);
     } else {
@@ -317,7 +322,6 @@ class Fetch {
     if (lacksMemory && !this.#isFinished && !this.#reading) this.#memory.whenFree(() => this.#delayed?.wakeNow());
   }
 
-  /** Releases the batches. */
   #releaseBatches(): void {
     releaseAll(this.#bufferRefs);
     this.#bufferRefs = [];

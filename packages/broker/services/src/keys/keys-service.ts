@@ -105,6 +105,9 @@ export class KeysService {
     }
   }
 
+  /**
+   * Validates and performs one append. Its condition is checked again if the partition has changed meanwhile, a limited number of times.
+   */
   async #appendOne(replica: KeyedReplica, first: KeyIndex, append: KeyAppend): Promise<KeyAppendResult> {
     const { indexed } = replica;
     const { transaction } = append;
@@ -148,6 +151,7 @@ export class KeysService {
     return refused ?? (await writer.write({ append, key, index, checkedEnd, pass }));
   }
 
+  /** The replica with the key index that serves this request; otherwise throws a `KeyRefusal`. A life is one incarnation of a topic. */
   async #replicaFor(caller: Caller, operation: 'read' | 'write', target: KeyPartition): Promise<KeyedReplica> {
     const { admission, metadata, isSilent } = this.#context;
     const { partition, error, message } = findPermitted(this.#context, caller, operation, target);

@@ -122,6 +122,7 @@ export class GroupLagMetrics {
     };
   }
 
+  /** Gets the lag of each committed offset from the leader of its partition. Unknown lags are left out, and count as a failure. */
   async #measure(offsetsOnly: boolean): Promise<readonly Measured[]> {
     const byLeader = new Map<BrokerId, Committed[]>();
     for (const committed of await this.#committed()) {

@@ -94,6 +94,7 @@ export class OffsetsService {
     return Promise.all(requested.map((item) => this.#deleteOne(caller, item, waitMs)));
   }
 
+  /** Deletes the records of one partition below an offset, and waits for its replicas. Offset -1 means the high watermark. */
   async #deleteOne(caller: Caller, item: DeleteRecordsPartition, timeoutMs: number): Promise<DeletedRecords> {
     const found = this.#findLedPartition(caller, 'delete', { ...item, currentLeaderEpoch: -1 });
     if ('error' in found) return { error: found.error, logStartOffset: -1 };

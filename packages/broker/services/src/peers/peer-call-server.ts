@@ -92,6 +92,7 @@ export class PeerCallServer {
     };
   }
 
+  /** Accepts a broker's stream, and ends its earlier one. Aborts the stream if it is outdated, is for another node, or comes too early. */
   #begin(stream: RpcStream<CarryResponse>, { hello, streamNumber }: CarryRequest): Carrier | undefined {
     const context = this.#context;
     if (context === undefined) {

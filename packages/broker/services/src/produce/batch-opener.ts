@@ -105,6 +105,7 @@ export class BatchOpener {
     while (this.#awaitingGroup.length > 0 && this.#hasRoomForGroup) this.#sendGroup();
   }
 
+  /** Copies waiting batches into shared memory, and has one worker task read their timestamps. A batch without a result is opened alone. */
   #sendGroup(): void {
     // The last batch may start just below the limit, and be nearly as large.
     const memory = this.#freeMemory.pop() ?? new SharedArrayBuffer(2 * openingGroupBytesMax);

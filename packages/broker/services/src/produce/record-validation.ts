@@ -60,6 +60,7 @@ export function validateRecords(
     .catch(failed);
 }
 
+/** Checks the schema ids of a batch against the registry, and then decodes the keys or values whose rule is `full`. */
 async function validateListed(
   { metadata, schemaWorkers }: ValidationContext,
   rule: SchemaRule,

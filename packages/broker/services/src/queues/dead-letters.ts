@@ -81,6 +81,7 @@ export function serveDeadLetters({ server, produce }: QueuesContext): void {
   });
 }
 
+/** Builds one batch with the dead letters of the first intents, as many as fit, and returns it with the offsets of their jobs. */
 async function lettersOf(
   context: QueuesContext,
   source: LetterSource,

@@ -304,6 +304,7 @@ export class JobsService {
     return problem && refusedWith(problem);
   }
 
+  /** Checks the caller's permissions and that this node leads the partition, and waits a limited time for the queue to load. */
   async #open(caller: Caller, name: JobPartition | undefined, access: Access): Promise<JobCall | Refused> {
     const host = this.#host;
     const { groupId = '', topic = '', partition: index = 0 } = name ?? {};

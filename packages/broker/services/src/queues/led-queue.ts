@@ -265,6 +265,7 @@ export class LedQueue implements ReadWaiter {
     return Math.min(nextOffset, commonEnd);
   }
 
+  /** Builds the queue from its stored pages, over several turns of the event loop, and starts the writer of its state. */
   async #open({ pages, progress }: LoadedState, nextOffset: number): Promise<void> {
     const host = this.#host;
     const { rules } = this;

@@ -1,4 +1,7 @@
-/** Loads and lists the state of share groups, which their coordinators store, and serves those calls at a coordinator. */
+/**
+ * Loads and lists the state of share groups, which their coordinators store, and serves those calls at a coordinator. The state of a
+ * partition consists of pages and a head (`ShareHead`), which has its offsets and its owner: the leader that loaded it last.
+ */
 import { nodeCaller } from '@ottla/admission';
 import { type BrokerId, ErrorCode, type RpcMethod, type TopicId } from '@ottla/base';
 import { type GroupReplies, partitionOfGroup, type ShareGroupDescription } from '@ottla/coordinators';
@@ -44,6 +47,7 @@ export async function callCoordinator<Request, Response>(
   return leader === undefined || leader < 0 ? undefined : peers.call(leader, method, request);
 }
 
+/** Loads the state of a partition from the group's coordinator, in as many calls as its pages need. */
 export async function loadState(
   context: QueuesContext,
   address: ShareAddress,

@@ -81,6 +81,7 @@ export async function readRanges(
   return result;
 }
 
+/** Adds the batches that cover wanted ranges to `result`, up to `bytesMax`. `usesViews`: a batch was added without a copy. */
 function takeBatches(
   context: QueuesContext,
   result: RangeBatches,

@@ -92,6 +92,7 @@ export class StateWriter {
     this.#isWriting = false;
   }
 
+  /** Sends one write to the coordinator. THROTTLING_QUOTA_EXCEEDED means that the write is stored, but that the store is full. */
   async #writeOnce(): Promise<'complete' | 'partial' | 'failed'> {
     const { address, core, loss, fenced } = this.#queue;
     const write = core.takeWrite();

@@ -43,6 +43,7 @@ export function writeMarkers(context: MarkerWriterContext, request: WriteMarkers
   );
 }
 
+/** Appends the commit or abort marker to one partition. If this returns NONE, `waiter` gets the result. */
 function writeMarker(
   context: MarkerWriterContext,
   marker: WriteMarkersRequest,

@@ -88,6 +88,10 @@ export class LeaderWork {
     return running;
   }
 
+  /**
+   * Does this node's part of a round. It rewinds its logs, or brings each to its cut (the end offset that the round has chosen): by copying
+   * while the site follows, and otherwise by truncating.
+   */
   async #run(running: Running): Promise<void> {
     const context = this.#context;
     const { version, cuts, nodes, freesSpace } = running.request;

@@ -38,6 +38,10 @@ export class Points {
     this.#context = context;
   }
 
+  /**
+   * Takes a point for the standby: the offsets at which the logs are cut, and the metadata of that moment. The metadata is sent as changes
+   * since `baseId` if that is the last point, and otherwise whole.
+   */
   async take(request: TakeSitePointRequest, call: RpcCallInfo): Promise<TakeSitePointResponse> {
     const { era, metadataLevel, baseId, seenSerial, topicIds } = request;
     const { metadata, randomness } = this.#context;

@@ -102,6 +102,7 @@ class Sweep {
     if (manifest !== '') this.#roots.set(folder, (this.#roots.get(folder) ?? new Set<string>()).add(manifest));
   }
 
+  /** Lists the objects of all partitions, and discards those that `judgeObject` finds to be garbage. */
   async #sweepPartitions(): Promise<void> {
     let listed: Listed | undefined;
     for await (const { key, bytes } of this.#bucket.objects('topics/')) {

@@ -34,6 +34,7 @@ export type OwnerStatus =
 
 const takeBack = 'If this one is to continue, stop the other one for good, and run "ottla storage take-over --execute"';
 
+/** Decides from the bucket's claims whether it is unclaimed, this cluster's, or foreign. A claim is an object that records the owner. */
 export function judgeOwner(facts: OwnerFacts): OwnerStatus {
   const { url, clusterId, state, claims } = facts;
   const { readable, newestNumber } = claims;

@@ -39,6 +39,10 @@ async function choose(partitionArchive: PartitionArchive, found: FoundArchives):
   return choose(partitionArchive, { ...found, pages: new Map(found.pages).set(choice.page.name, segments) });
 }
 
+/**
+ * Finds the archives that a partition could continue: `own`, which its pointer refers to, and `other`, a later one or a substitute for a
+ * lost one.
+ */
 async function findArchives(partitionArchive: PartitionArchive, pointer: ArchivePointer): Promise<FoundArchives> {
   const { location, context } = partitionArchive;
   const { bucket } = context.metadata.image();

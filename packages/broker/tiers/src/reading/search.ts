@@ -24,6 +24,10 @@ export interface Search {
 
 type Ports = Pick<LogPorts, 'compression' | 'crc32c' | 'workerPool'>;
 
+/**
+ * Finds the first record at or after `timestampMs`, or without one the record with the largest timestamp. It descends through pages,
+ * segments, chunks and batches, and skips those whose largest timestamp rules them out.
+ */
 export async function searchArchive(
   archive: Archive,
   reader: RemoteReader,

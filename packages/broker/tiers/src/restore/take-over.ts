@@ -48,6 +48,7 @@ export async function mustBeSafeToTakeOver({ bucket, ports, open, isForced }: Ta
   );
 }
 
+/** Makes the restored cluster the owner of the bucket by writing a new claim. Returns its state, and what is discarded after the point. */
 export async function takeOver(taking: Taking): Promise<TakenOver> {
   const {
     bucket,

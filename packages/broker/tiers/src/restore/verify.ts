@@ -23,6 +23,7 @@ export interface Verification {
   readonly lost: readonly LostObject[];
 }
 
+/** Downloads and checks the objects of a recovery point. Returns the missing or damaged ones, and whether each stops a restore. */
 export async function verifyPoint(
   bucket: Bucket,
   open: OpenPoint,

@@ -48,6 +48,7 @@ export function consumerHeartbeat(turn: Turn, group: ConsumerGroup, input: Consu
   return refusal === undefined;
 }
 
+/** Why the heartbeat is rejected; undefined if it is accepted. Member epoch 0 joins the group, and a negative one leaves it. */
 function reasonAgainst(turn: Turn, group: ConsumerGroup, request: ConsumerGroupHeartbeatRequest): Refusal | undefined {
   const { memberId, memberEpoch, instanceId, topicPartitions } = request;
   const holder = instanceId === null ? undefined : group.staticMember(instanceId);
@@ -98,6 +99,9 @@ function reasonAgainstGrowth(turn: Turn, group: ConsumerGroup, input: ConsumerHe
   return hasRoomFor(turn, group, before, updated(before ?? noDetails, input)) ? undefined : noMemory;
 }
 
+/**
+ * Adds or updates the member of an accepted heartbeat. The response has the assignment if it has changed, or if the request is a full one.
+ */
 function beat(turn: Turn, group: ConsumerGroup, input: ConsumerHeartbeatInput): void {
   const { request, to } = input;
   const { memberId, memberEpoch, instanceId, rebalanceTimeoutMs, subscribedTopicNames, topicPartitions } = request;

@@ -27,6 +27,10 @@ export function reconciled(group: ConsumerGroup, member: ConsumerMember, reporte
   return isEqual ? current : next;
 }
 
+/**
+ * Moves a member towards its target. It must first revoke the partitions that it loses. Then it gets the new epoch, and those new
+ * partitions that are free.
+ */
 function nextAssignment(
   group: ConsumerGroup,
   member: ConsumerMember,

@@ -28,6 +28,10 @@ export function invalidHeartbeat(input: ShareHeartbeatInput): Refusal | undefine
   return undefined;
 }
 
+/**
+ * Adds, refreshes or removes a member; a negative epoch leaves. The group epoch rises if a member leaves, or its topics or their partition
+ * counts change. The response has the assignment unless the member is known to have it.
+ */
 export function shareHeartbeat(turn: Turn, group: ShareGroup, input: ShareHeartbeatInput): void {
   const { memberId: id, memberEpoch, clientId, clientHost, to } = input;
   const known = group.members.get(id);

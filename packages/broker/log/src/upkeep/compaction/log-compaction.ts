@@ -93,6 +93,7 @@ export class LogCompaction {
     return state === 'open' && !rewinding;
   }
 
+  /** Runs one trim if that is possible, and otherwise one compaction. A failure is logged, and delays the next attempt. */
   async #run(options: CompactionOptions): Promise<void> {
     const core = this.#core;
     const { clock, logger } = core.shared.ports;
