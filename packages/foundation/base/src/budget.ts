@@ -16,8 +16,8 @@ export class Budget {
   }
 
   /**
-   * Resolves with the function that returns the part. A part that exceeds the whole is granted when nothing else is. Rejects if the signal
-   * comes first.
+   * Waits until `amount` is free, and resolves with a function that gives it back. An amount above the whole budget is granted when nothing
+   * else is taken. Rejects if the signal is aborted first.
    */
   take(amount: number, signal?: CancelSignal): Promise<() => void> {
     const giveBack = (): void => {

@@ -73,6 +73,7 @@ export class VirtualObjectStore implements ObjectStore {
     return;
   }
 
+  /** Runs `effect` with the delay and the fault that `fate` chooses for this request. */
   #request<Result>(request: ObjectRequest, effect: (fate: ObjectFate) => Result): Promise<Result> {
     const fate = this.fate(request);
     const { delayMs = 0, fault } = fate;

@@ -1,4 +1,7 @@
-/** Decides which commands a paired site refuses. A standby has the data of its primary, and only its nodes are its own. */
+/**
+ * Decides which commands a site refuses. A site is one of two paired clusters; `state/standby.ts` explains the terms. A standby must keep
+ * the data of its primary, so it refuses changes of data, and accepts those of its own nodes.
+ */
 import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
 import type { MetadataCommand } from './command.ts';
 import type { NamedResource } from './config-changes/commands.ts';
@@ -8,6 +11,7 @@ import { ConfigResourceType } from './state/config-resource.ts';
 import { brokerOwnerStart } from './state/session.ts';
 import { type StandbyState, whySiteIsClosed } from './state/standby.ts';
 
+/** The reason to refuse a command, or undefined. Its code is retriable if the site may open within seconds. */
 export function siteRefusal(image: MetadataImage, command: MetadataCommand): ProtocolOutcome | undefined {
   const message = image.standby && reasonAgainst(image, image.standby, command);
   if (message === undefined) return undefined;
@@ -73,7 +77,10 @@ function reasonAgainst(image: MetadataImage, site: StandbyState, command: Metada
     : undefined;
 }
 
-/** A cut-back needs a leader and enough replicas for each partition. One lost broker must not keep the whole site closed. */
+/**
+ * Whether a closed site accepts this command so that it can finish cutting its logs back to the point. That needs a leader and enough
+ * replicas for each partition, and one lost broker must not keep the whole site closed.
+ */
 function unblocksCutBack({ phase }: StandbyState, command: MetadataCommand): boolean {
   if (command.kind === 'deleteTopics') return phase === 'promoting';
   return (

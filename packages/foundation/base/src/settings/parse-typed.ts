@@ -53,7 +53,7 @@ function withUnit<Declaration extends SettingDeclaration>(
   });
 }
 
-/** The value within the limits of the declaration. Without a value, the text has the problem. */
+/** Checks a converted value against the limits of the declaration. If the conversion gave no value, the result is `problem`. */
 function withValue<Declaration extends SettingDeclaration>(
   declaration: Declaration,
   text: string,

@@ -1,7 +1,11 @@
-/** The options of a queue between their names in the SDK and their stored values. The console has a generated copy of this file. */
+/**
+ * Converts between the options of a queue as users write them (`keep.completed.age`, `2h`) and the group configs that store them. It also
+ * derives the topic's retention from `keep`, the option that limits how long or how many completed and dead jobs are kept. The console has
+ * a generated copy of this file.
+ */
 import { type KeepKind, type QueueOption, queueOptionTable } from './queue-option-table.ts';
 
-/** By the names of the group's configs. */
+/** The options by the name of the group config that stores each. */
 export const queueOptions: ReadonlyMap<string, QueueOption> = new Map(
   Object.values(queueOptionTable).map((option) => [option.config, option]),
 );
@@ -52,7 +56,7 @@ export function storedQueueOption(config: string, text: string): string {
   throw new Error(`${option.name} must be a whole number with a unit, from 1s to 366d, or false`);
 }
 
-/** The two options behind each field of `keep`. */
+/** `keep.completed` and `keep.dead` are each stored as two options: a maximum age and a maximum count. */
 export const keepOptions: Readonly<Record<KeepKind, Record<'age' | 'count', QueueOption>>> = {
   completed: { age: queueOptionTable.resultsMs, count: queueOptionTable.completedMax },
   dead: { age: queueOptionTable.redriveMs, count: queueOptionTable.deadMax },
@@ -64,8 +68,8 @@ type Configs = Readonly<Record<string, string>>;
 const segmentMs = String(dayMs);
 
 /**
- * The configs that a topic needs for an age of `keep`, or for none, given the own configs that it and the group have now. Null removes a
- * config.
+ * The config changes that make a topic delete its records after `ageMs`, the age in `keep.completed` or `keep.dead`. Without an age, they
+ * undo what an earlier age has set. `group` and `topic` are the configs that are set on each now. Null removes a config.
  */
 export function retentionOfKeep(
   kind: KeepKind,
@@ -85,7 +89,7 @@ export function retentionOfKeep(
   return isFromKeep ? { 'retention.ms': kind === 'dead' ? '-1' : null, 'segment.ms': null } : {};
 }
 
-/** Whether a result of `retentionOfKeep` has an age that deletes records sooner than the effective configs of the topic. */
+/** Whether `wanted`, a result of `retentionOfKeep`, would delete records sooner than the topic does now. -1 means no limit. */
 export function shortensRetention(
   wanted: Readonly<Record<string, string | null>>,
   effective: Readonly<Record<string, string | undefined>>,

@@ -3,7 +3,7 @@
  * is several times faster than a parser in JavaScript. For invalid text, each function throws the `SyntaxError` of `JSON.parse`.
  */
 
-/** The name in such an object. Its first character is invalid outside of a string. */
+/** The only property of such an object, which is called a marked number. Its first character is invalid in JSON outside of a string. */
 const mark = '\x7fottla.digits';
 const number = String.raw`-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?`;
 /** Integers of 16 digits are exact up to 9 × 10^15, so times in microseconds need no mark. */
@@ -55,7 +55,7 @@ export function unmarkedJson(value: unknown): unknown {
   return replaceMarks(value, undefined, 0, asBigints);
 }
 
-/** Whether 16 digits or points follow each other. It reads few characters, because each other one rules out 16 positions. */
+/** Whether 16 digits or points follow each other. It reads few characters, because any other character rules out 16 positions. */
 export function hasLongNumber(text: string): boolean {
   for (let start = 0, at = 15; at < text.length; ) {
     const code = text.charCodeAt(at);
@@ -67,6 +67,7 @@ export function hasLongNumber(text: string): boolean {
   return false;
 }
 
+/** Parses the text with its long numbers marked. It first tries one quick replacement, and otherwise scans the text token by token. */
 function markLongNumbers(text: string): unknown {
   if (!/^\s*[-\d]/.test(text) && !/\s\s-?[\d.]{16}/.test(text)) {
     try {
@@ -85,7 +86,7 @@ interface Replacing {
 
 const asBigints: Replacing = { large: BigInt, depthMax: Infinity };
 
-/** `rounded` is the same part of the value without marks, if that is known. */
+/** Turns marked numbers into values, in place. `rounded` is the same part of the value without marks, if that is known. */
 function replaceMarks(value: unknown, rounded: unknown, depth: number, replacing: Replacing): unknown {
   if (typeof value !== 'object' || value === null) return value;
   const digits = typeof rounded === 'object' ? undefined : markedDigits(value);

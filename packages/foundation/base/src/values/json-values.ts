@@ -92,7 +92,7 @@ function isOrdinary(value: unknown, depth: number): boolean {
   return typeof value === 'string' || typeof value === 'boolean';
 }
 
-/** Its loops handle the commonest members without a call. */
+/** `isOrdinary` for an object or array. For speed, its loops handle the commonest members without a call. */
 function isOrdinaryObject(value: object, depth: number): boolean {
   if (depth > quickDepthMax) return false;
   const { toJSON } = value as Fields;
@@ -119,6 +119,7 @@ function isOrdinaryObject(value: object, depth: number): boolean {
   return (hasFields && value.constructor === Object) || hiddenContentOf(value) === undefined;
 }
 
+/** The slow path: writes the value with a replacer that checks each member, and passes each loss with its path to `onLoss`. */
 function writeChecked(value: unknown, onLoss: (loss: JsonLoss) => void): string | undefined {
   /** The objects around the present member, from the outermost, and the step to each. The step to the value itself is no part of a path. */
   const parents: unknown[] = [];
@@ -196,6 +197,7 @@ export function hiddenContentOf(value: object): string | undefined {
     : undefined;
 }
 
+/** Inspects a prototype chain for content that `JSON.stringify` would miss, and caches the result. */
 function traitsOf(sample: object, prototype: object): ClassTraits {
   const chain: object[] = [];
   // The last prototype is `Object.prototype`.

@@ -15,7 +15,10 @@ export interface Codec {
   decodeStated?(bytes: Uint8Array, outputBytesMax: number): Uint8Array | undefined;
 }
 
-/** A codec that can also judge the batches of producers; see `DecompressionMode`. Both functions throw the errors of `decompress`. */
+/**
+ * A codec that can also validate the batches of producers; see `DecompressionMode`. Regular data is one valid frame that Java clients read.
+ * `decodeLikeKafka` accepts what a Kafka broker accepts. Both functions throw the errors of `decompress`.
+ */
 export interface BatchCodec extends Codec {
   /** The result may be borrowed. Undefined or `corrupt` if the data is not regular. */
   decodeRegular(bytes: Uint8Array, outputBytesMax: number): Uint8Array | undefined;

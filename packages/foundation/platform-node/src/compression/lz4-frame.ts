@@ -45,7 +45,10 @@ export function lz4FrameOutput(bytes: Uint8Array, enough: number): number {
   return upper <= enough ? upper : sum(blocks, (block) => blockOutput(view, block));
 }
 
-/** Decodes a frame in the kept decoder, and verifies all its checksums. Undefined if it is damaged or does not fit. May throw `corrupt`. */
+/**
+ * Decodes a frame into the decoder's reused memory, and verifies all its checksums. The result is valid until the next call. Undefined if
+ * the frame is damaged or does not fit. May throw `corrupt`.
+ */
 export function borrowLz4Frame(bytes: Uint8Array, outputBytesMax: number): Uint8Array | undefined {
   const decoder = loadLz4Decoder(bytes);
   if (decoder === undefined) return undefined;
@@ -86,7 +89,10 @@ export function hasRegularBlocks(bytes: Uint8Array): boolean {
   );
 }
 
-/** Kafka verifies the checksums of the header and the blocks. It ignores the content's size and checksum, and all bytes after the frame. */
+/**
+ * Decodes a frame by Kafka's rules. It verifies the checksums of the header and the blocks, and ignores the content's size and checksum,
+ * and all bytes after the frame.
+ */
 export function decodeLz4LikeKafka(
   bytes: Uint8Array,
   outputBytesMax: number,

@@ -1,4 +1,7 @@
-/** A codec of `node:zlib`: kept streams for ordinary batches, and the public one-shot functions for all others and for errors. */
+/**
+ * Builds a codec from `node:zlib`. Ordinary batches go through a reused stream (`KeptStream`), which is faster. All other batches, and
+ * those that fail there, go through Node's public one-shot functions.
+ */
 import type { Transform } from 'node:stream';
 import { type Codec, copyOf, corrupt, isOverBound, tooLarge } from './codec.ts';
 import { KeptResult, KeptStream } from './kept-stream.ts';
@@ -27,9 +30,9 @@ export interface ZlibFormat {
   readonly neededBytes: (bytes: Uint8Array, above: number) => number | undefined;
 }
 
-const decoded = lazily(() => new Uint8Array(BORROWED_OUTPUT_BYTES + 1));
+const decoderOutput = lazily(() => new Uint8Array(BORROWED_OUTPUT_BYTES + 1));
 /** Separate, because the input of an encoder may be borrowed. */
-const encoded = lazily(() => new Uint8Array(KEPT_ENCODER_BYTES + 1));
+const encoderOutput = lazily(() => new Uint8Array(KEPT_ENCODER_BYTES + 1));
 const sample = Buffer.from('a sample, and a sample again');
 
 export function createZlibCodec(format: ZlibFormat): Codec {
@@ -51,7 +54,7 @@ export function createZlibCodec(format: ZlibFormat): Codec {
   });
   const borrow = (bytes: Uint8Array, outputBytesMax: number): Uint8Array | undefined => {
     if (bytes.length > BORROWED_OUTPUT_BYTES || !format.suitsKeptDecoder(bytes)) return undefined;
-    const output = decoded();
+    const output = decoderOutput();
     const count = decoder.convert(contentOf(bytes), output, Math.min(outputBytesMax, BORROWED_OUTPUT_BYTES));
     if (count === KeptResult.tooLarge && outputBytesMax <= BORROWED_OUTPUT_BYTES)
       throw tooLarge(name, outputBytesMax, format.neededBytes(bytes, outputBytesMax));
@@ -61,8 +64,8 @@ export function createZlibCodec(format: ZlibFormat): Codec {
     compress(bytes) {
       // After a frame, the zstd stream of Node 26 writes nothing for an empty input.
       const suits = bytes.length > 0 && bytes.length <= KEPT_ENCODER_BYTES;
-      const count = suits ? encoder.convert(bytes, encoded(), KEPT_ENCODER_BYTES) : KeptResult.failed;
-      return count < 0 ? format.compress(bytes) : copyOf(encoded().subarray(0, count));
+      const count = suits ? encoder.convert(bytes, encoderOutput(), KEPT_ENCODER_BYTES) : KeptResult.failed;
+      return count < 0 ? format.compress(bytes) : copyOf(encoderOutput().subarray(0, count));
     },
     borrow,
     decodeStated(bytes, outputBytesMax) {

@@ -17,7 +17,7 @@ import {
 /** Kafka reads through a buffer of this size. libzstd decodes a frame in one pass, without a window, if its stated size fits. */
 const kafkaBufferBytes = 16 * 1024;
 
-/** Each call of `createLibrary` returns a codec with kept decoders of its own, if it has any. */
+/** Wraps a zstd library as a `BatchCodec`. Each call of `createLibrary` must return a codec that shares no decoder with the others. */
 export function createZstd(createLibrary: () => Codec): BatchCodec {
   const library = createLibrary();
   /** By window: the powers of two from 1 KiB to 2 MiB. */
@@ -88,6 +88,7 @@ function decodeStored(
     : joinFrames(readZstdFrames(bytes), outputBytesMax, decodeBlocks);
 }
 
+/** Decodes one frame, and rejects what Kafka's libzstd rejects. Its checks depend on whether it decodes in one pass or as a stream. */
 function decodeFrameLikeKafka(library: Codec, bytes: Uint8Array, frame: ZstdFrame, room: number): Uint8Array {
   const { contentBytes, blocks } = frame;
   if (frame.endsAt > bytes.length) {

@@ -77,6 +77,7 @@ export const linuxCalls: () => LinuxCalls | string = lazily(() => {
   }
 });
 
+/** Loads the functions from libc, and wraps them. Returns a reason instead if a trial shows that the system forbids them. */
 function bind(koffi: Koffi): LinuxCalls | string {
   // musl accepts this name too.
   const libc = koffi.load('libc.so.6');

@@ -75,6 +75,7 @@ class LinuxWriteList implements WriteList {
     return isExact && this.#takeEvents() === 0;
   }
 
+  /** Submits the writes in the thread pool, and then collects their results until all that were accepted have ended. */
   run(writes: readonly ListedWrite[], ended: (counts: readonly number[]) => void): void {
     assert(this.#running.length === 0 && writes.length <= writeListWritesMax, 'a list has room for its writes');
     this.#running = writes;

@@ -27,6 +27,7 @@ export class PoolBypass {
   /** The callback of the write that the worker has. */
   #done: Done | undefined;
 
+  /** Writes in the pool. If the pool turns out to be blocked, this write and the later ones go to a worker thread until it recovers. */
   write(descriptor: number, bytes: Uint8Array, done: Done): void {
     if (this.#isBlocked) {
       this.#writeInWorker(descriptor, bytes, done);

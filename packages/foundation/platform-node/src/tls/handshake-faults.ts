@@ -16,7 +16,7 @@ export interface FailedHandshake {
   readonly own: X509Certificate;
 }
 
-/** For the log of a node. */
+/** Explains for the log of a node why a client's handshake failed. If the client only hung up, it gives the likely causes. */
 export function serverFault({ error, refusal, servername, own }: FailedHandshake): string {
   if (refusal !== undefined) return `the client's certificate ${certificateFault(refusal, 'ssl.truststore.location')}`;
   const code = systemCodeOf(error);

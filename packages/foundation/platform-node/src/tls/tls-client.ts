@@ -26,6 +26,7 @@ export interface TlsClientOptions {
   readonly allowsPlaintext?: boolean;
 }
 
+/** Creates a client that secures a connected socket. With `allowsPlaintext`, it reconnects in plain text if the server has no TLS. */
 export function createTlsClient(options: TlsClientOptions): TlsClient {
   return {
     connect: async (given, host) => {

@@ -1,6 +1,9 @@
 /**
  * The complete state of a virtual disk as a value. It changes only by steps, can be copied, and can compute the state
  * after a power loss.
+ *
+ * A step is one change, such as a write or a sync, and a boundary is the number of steps so far. A unit is a sector, a file size or a
+ * change of a name, which a power loss keeps or loses as a whole.
  */
 import { assert, type FileVersion } from '@ottla/base';
 import { type FileCrash, FileState } from './file-state.ts';

@@ -1,4 +1,4 @@
-/** Both sides of a call between two hosts, whose events arrive over a link. */
+/** Both sides of a simulated gRPC call between two hosts. Each event passes through `arrive`, which lets the virtual link delay it. */
 import { RpcError, type RpcStream, type RpcStreamHandler, type Timer, type Timers } from '@ottla/base';
 import type { Life } from './life.ts';
 
@@ -60,6 +60,7 @@ export class LinkedCall {
     this.#ports = ports;
   }
 
+  /** Opens the call through `connect`. The server's events reach `handler` over the link, and none does after the call has ended. */
   open<Request, Response>(
     handler: RpcStreamHandler<Response>,
     deadlineMs: number | undefined,
@@ -159,7 +160,7 @@ export interface ServerPorts {
   readonly arrive: (event: () => void) => void;
 }
 
-/** The server's side. */
+/** The server's side. It passes the client's events to the handler of `serve` when they arrive, and holds messages while it pauses. */
 export function servedCall(
   stream: RpcStream<unknown>,
   { timers, life, arrive }: ServerPorts,

@@ -1,4 +1,4 @@
-/** The ports of one process, which work only until the process ends. */
+/** Ties files, stores and networks to the `Life` of one simulated process. After the process is killed, its calls never settle. */
 import type {
   ByteNetwork,
   FileHandle,

@@ -11,25 +11,28 @@ import { weighAcl } from '../state/weights.ts';
 import type { CreateAcls, CreateAclsReply, DeleteAcls, DeleteAclsReply, NamedAcl } from './commands.ts';
 import { findAcls } from './filter.ts';
 
+/** Accepts or refuses each ACL separately. One that exists already succeeds without a record. */
 export function planCreateAcls(image: MetadataImage, command: CreateAcls, context: PlanContext): Plan<CreateAclsReply> {
   const records = new Map<string, RecordOf<'aclSet'>>();
-  const level = levelProblem(image, 'accessControl');
+  const featureLevelRefusal = levelProblem(image, 'accessControl');
   const budget = new HeapBudget(image, context);
   const acls = command.acls.map((named, index) => {
     // An earlier version would ignore a rule that denies something to a group.
-    const groupLevel = named.principal.startsWith('Group:') ? levelProblem(image, 'groupAcls') : undefined;
-    const problem = level ?? aclProblem(named) ?? groupLevel ?? limitProblem(image, records.size, index);
+    const groupLevelRefusal = named.principal.startsWith('Group:') ? levelProblem(image, 'groupAcls') : undefined;
+    const problem =
+      featureLevelRefusal ?? aclProblem(named) ?? groupLevelRefusal ?? limitProblem(image, records.size, index);
     if (problem !== undefined) return { outcome: problem };
     const acl = named as Acl;
     const key = aclKey(acl);
     if (image.acls.has(key) || records.has(key)) return { outcome: success };
-    const full = budget.take('ACLs', weighAcl(key));
-    if (full === undefined) records.set(key, { kind: 'aclSet', acl: copyOf(acl), present: true });
-    return { outcome: full ?? success };
+    const heapRefusal = budget.take('ACLs', weighAcl(key));
+    if (heapRefusal === undefined) records.set(key, { kind: 'aclSet', acl: copyOf(acl), present: true });
+    return { outcome: heapRefusal ?? success };
   });
   return { records: [...records.values()], reply: { acls } };
 }
 
+/** Deletes the ACLs that match the filters. One that matches several is reported only for the first. */
 export function planDeleteAcls(image: MetadataImage, command: DeleteAcls): Plan<DeleteAclsReply> {
   const records = new Map<string, RecordOf<'aclSet'>>();
   const filters = command.filters.map((filter, index) => {
@@ -67,12 +70,12 @@ export function aclProblem(acl: NamedAcl): ProtocolOutcome | undefined {
 }
 
 function numberProblem({ resourceType, pattern, operation, permission }: NamedAcl): string | undefined {
-  const known = (table: Readonly<Record<string, number>>, value: number): boolean =>
+  const isValueOf = (table: Readonly<Record<string, number>>, value: number): boolean =>
     Object.values(table).includes(value);
-  if (!known(AclResourceType, resourceType)) return `There are no ACLs for resources of type ${resourceType}.`;
-  if (!known(AclPattern, pattern)) return `An ACL is literal (3) or prefixed (4); ${pattern} is neither.`;
-  if (!known(AclOperation, operation)) return `An ACL cannot be about operation ${operation}.`;
-  if (!known(AclPermission, permission)) return `An ACL denies (2) or allows (3); ${permission} is neither.`;
+  if (!isValueOf(AclResourceType, resourceType)) return `There are no ACLs for resources of type ${resourceType}.`;
+  if (!isValueOf(AclPattern, pattern)) return `An ACL is literal (3) or prefixed (4); ${pattern} is neither.`;
+  if (!isValueOf(AclOperation, operation)) return `An ACL cannot be about operation ${operation}.`;
+  if (!isValueOf(AclPermission, permission)) return `An ACL denies (2) or allows (3); ${permission} is neither.`;
   return undefined;
 }
 

@@ -1,4 +1,4 @@
-/** Describes a plan for operators. */
+/** Turns a plan of the balancer into the status that operators see: its moves, its obstacles, and the load of each broker. */
 import { counted } from '@ottla/base';
 import { manualTopicsNamedMax, obstaclesShownMax } from '../limits.ts';
 import type { BalancedBroker, BalancerMove, BalancerStatus } from './balancer-access.ts';
@@ -47,6 +47,7 @@ export function* describe(outline: Outline): Steps<BalancerStatus> {
   };
 }
 
+/** The state and summary of a balancer that is not halted. The first case that applies decides. */
 function activityOf({ draft, running, delay }: Outline): Pick<BalancerStatus, 'state' | 'summary'> {
   const { layout, groups, obstacles } = draft;
   const copying = running.filter(({ stalledBy }) => stalledBy === undefined).length;

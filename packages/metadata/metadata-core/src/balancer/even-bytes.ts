@@ -20,6 +20,7 @@ interface Pair {
   readonly gap: number;
 }
 
+/** Narrows the gap between a heavy and a light broker by one move or swap, until no pair can improve or the plan is full. */
 export function* evenBytes(draft: Draft): Steps {
   const { layout } = draft;
   const failed = new Set<string>();

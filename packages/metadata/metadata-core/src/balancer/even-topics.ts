@@ -25,6 +25,7 @@ export function* evenTopics(draft: Draft): Steps {
   }
 }
 
+/** Moves replicas of one topic from the brokers with the most to those with the fewest. `failed` has the pairs without such a move. */
 function* evenTopic(draft: Draft, topicPlacement: TopicPlacement): Steps {
   const { layout } = draft;
   const byBroker = new Map<BrokerLoad, PartitionPlacement[]>(layout.receivers.map((broker) => [broker, []]));

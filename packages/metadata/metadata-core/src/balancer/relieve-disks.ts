@@ -22,6 +22,7 @@ function excessBytesOf({ input }: Layout, { usedBytes, capacityBytes }: Volume):
 
 type Replica = Pick<Move, 'partition' | 'from'>;
 
+/** Moves replicas off one volume until it is within its limit. If no move helps, it records the obstacle in the plan. */
 function* relieve(draft: Draft, volume: Volume): Steps {
   const { layout } = draft;
   const brokers = layout.brokers.filter((broker) => broker.volume === volume);

@@ -14,6 +14,7 @@ import type { Plan, PlanContext } from '../plan-context.ts';
 import type { RecordOf } from '../record.ts';
 import type { BrokerRegistration } from '../state/broker.ts';
 
+/** Applies all updates, or none if one is refused. The update that enables `bootstrapIds` also gives the cluster a random one. */
 export function planUpdateFeatures(
   image: MetadataImage,
   command: UpdateFeatures,

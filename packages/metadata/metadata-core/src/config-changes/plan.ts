@@ -46,7 +46,7 @@ import {
 } from './commands.ts';
 
 type Values = Map<string, string>;
-type Worked =
+type NewValues =
   { readonly ok: true; readonly values: Values } | { readonly ok: false; readonly outcome: ProtocolOutcome };
 
 export function planIncrementalAlterConfigs(
@@ -81,8 +81,8 @@ export function configsAfter(
 ): ResourceConfig | undefined {
   const problem = 'changes' in change ? malformedChanges(change.changes) : nullValue(change.configs);
   if (problem !== undefined) return undefined;
-  const worked = 'changes' in change ? applyChanges(type, before, change.changes) : replaceAll(type, change.configs);
-  return worked.ok ? worked.values : undefined;
+  const newValues = 'changes' in change ? applyChanges(type, before, change.changes) : replaceAll(type, change.configs);
+  return newValues.ok ? newValues.values : undefined;
 }
 
 interface ResourcesCommand<Item extends NamedResource> {
@@ -95,12 +95,13 @@ interface Work<Item extends NamedResource> {
   readonly context: PlanContext;
   /** An error of the request itself, which does not depend on the resource or its configs. */
   readonly malformation: (item: Item) => ProtocolOutcome | undefined;
-  readonly apply: (resource: ConfigResource, item: Item) => Worked;
+  readonly apply: (resource: ConfigResource, item: Item) => NewValues;
 }
 
 /**
- * A resource that the request contains more than once is not changed. A resource with several errors gets the first one
- * in Kafka's order: a malformed request, an invalid name, an invalid value, a missing topic.
+ * Computes and checks the new values of each resource, and returns records for those that pass. A resource that the request contains twice
+ * is not changed. One with several errors gets the first in Kafka's order: a malformed request, an invalid name, an invalid value, a
+ * missing topic.
  */
 function planResources<Item extends NamedResource>(
   image: MetadataImage,
@@ -117,32 +118,37 @@ function planResources<Item extends NamedResource>(
     if (refusal !== undefined) return { type, name, outcome: refusal };
     const named = knownResource(item);
     if (!named.ok) return { type, name, outcome: named.outcome };
-    const worked = withIndexDefaults(work.apply(named.resource, item), configOf(image, named.resource));
-    const conflict = worked.ok
-      ? (configConflict(named.resource.type, worked.values) ??
-        balancerConfigProblem(image, named.resource, worked.values) ??
-        voterConfigProblem(image, named.resource, worked.values) ??
-        batchValidationProblem(image, worked.values) ??
-        keyIndexConfigProblem(image, worked.values) ??
-        schemaConfigProblem(image, worked.values) ??
-        storageConfigProblem(image, named.resource, worked.values, work.context.node) ??
-        shareConfigProblem(image, worked.values))
-      : worked.outcome;
-    const isGroup = worked.ok && type === ConfigResourceType.group;
+    const newValues = withIndexDefaults(work.apply(named.resource, item), configOf(image, named.resource));
+    const conflict = newValues.ok
+      ? (configConflict(named.resource.type, newValues.values) ??
+        balancerConfigProblem(image, named.resource, newValues.values) ??
+        voterConfigProblem(image, named.resource, newValues.values) ??
+        batchValidationProblem(image, newValues.values) ??
+        keyIndexConfigProblem(image, newValues.values) ??
+        schemaConfigProblem(image, newValues.values) ??
+        storageConfigProblem(image, named.resource, newValues.values, work.context.node) ??
+        shareConfigProblem(image, newValues.values))
+      : newValues.outcome;
+    const isGroup = newValues.ok && type === ConfigResourceType.group;
     const problem =
-      conflict ?? (isGroup ? groupProblem(named.resource, worked.values) : absence(image, named.resource));
+      conflict ??
+      (isGroup ? groupProblem(named.resource, newValues.values) : missingResourceProblem(image, named.resource));
     if (problem !== undefined) return { type, name, outcome: problem };
-    const full = worked.ok ? budget.take('configs', growthBytes(image, named.resource, worked.values)) : undefined;
-    if (full !== undefined) return { type, name, outcome: full };
-    if (worked.ok && !command.validateOnly) records.push(...changes(image, named.resource, worked.values));
+    const heapRefusal = newValues.ok
+      ? budget.take('configs', growthBytes(image, named.resource, newValues.values))
+      : undefined;
+    if (heapRefusal !== undefined) return { type, name, outcome: heapRefusal };
+    if (newValues.ok && !command.validateOnly) records.push(...changes(image, named.resource, newValues.values));
     return { type, name, outcome: success };
   });
   return { records: [...records, ...eligibilityRecords(image, records, work.context)], reply: { resources } };
 }
 
-/** A topic that gets its index by key now keeps its histories, as one does that is created with it. */
-function withIndexDefaults(worked: Worked, before: ResourceConfig): Worked {
-  return worked.ok && !isKeyIndexed(before) ? { ok: true, values: new Map(withKeptHistories(worked.values)) } : worked;
+/** If this change turns on a topic's index by key, its unset retention limits become -1, as for a topic that is created with the index. */
+function withIndexDefaults(newValues: NewValues, before: ResourceConfig): NewValues {
+  return newValues.ok && !isKeyIndexed(before)
+    ? { ok: true, values: new Map(withKeptHistories(newValues.values)) }
+    : newValues;
 }
 
 function growthBytes(image: MetadataImage, resource: ConfigResource, values: Values): number {
@@ -204,7 +210,7 @@ function knownResource({ type, name }: NamedResource): Named {
 }
 
 /** The reason to refuse a resource that does not exist. */
-function absence(image: MetadataImage, { type, name }: ConfigResource): ProtocolOutcome | undefined {
+function missingResourceProblem(image: MetadataImage, { type, name }: ConfigResource): ProtocolOutcome | undefined {
   if (type === ConfigResourceType.topic) {
     if (image.topicIds.has(name)) return undefined;
     return outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no topic ${name}.`);
@@ -219,7 +225,7 @@ function nullValue(configs: ReadonlyMap<string, string | null>): ProtocolOutcome
 }
 
 /** Replaces all values, as Kafka's older request does. */
-function replaceAll(type: ConfigResourceType, configs: ReadonlyMap<string, string | null>): Worked {
+function replaceAll(type: ConfigResourceType, configs: ReadonlyMap<string, string | null>): NewValues {
   const values: Values = new Map();
   for (const [name, value] of configs) {
     const problem = configValueProblem(type, name, value);
@@ -233,7 +239,7 @@ function applyChanges(
   type: ConfigResourceType,
   before: ResourceConfig,
   operations: readonly ConfigOperation[],
-): Worked {
+): NewValues {
   const values: Values = new Map(before);
   for (const operation of operations) {
     const problem = applyOne(type, values, operation);

@@ -43,6 +43,7 @@ function bucketProblem(image: MetadataImage, name: string): ProtocolOutcome | un
   );
 }
 
+/** A tiered topic must be neither compacted nor internal, and its local retention must not exceed its total retention. */
 function tieringProblem(
   image: MetadataImage,
   topic: string,

@@ -77,8 +77,8 @@ export function effectiveConfigOf(
       const text = own.get(name);
       const first = text === undefined ? [] : [{ name, text, source: ConfigSource.dynamicTopic }];
       const synonyms = topicConfigSynonyms.get(name) ?? [];
-      const candidates = [...first, ...found(layers, synonyms, declaration)];
-      return [name, effective(declaration, candidates, synonyms[0]?.name)];
+      const candidates = [...first, ...originsIn(layers, synonyms, declaration)];
+      return [name, firstValid(declaration, candidates, synonyms[0]?.name)];
     }),
   );
 }
@@ -89,7 +89,7 @@ export function effectiveBrokerConfig(image: MetadataImage, node: NodeDefaults):
   return new Map(
     [...brokerConfigsByName].map(([name, declaration]) => [
       name,
-      effective(inCluster(declaration, image.cluster), found(layers, [{ name, factor: 1 }], declaration)),
+      firstValid(inCluster(declaration, image.cluster), originsIn(layers, [{ name, factor: 1 }], declaration)),
     ]),
   );
 }
@@ -103,10 +103,10 @@ export function effectiveGroupConfig(
   const { name } = declaration;
   const synonym = { name: `group.${name}`, factor: 1 };
   const candidates = [
-    ...found([{ source: ConfigSource.dynamicGroup, texts: own }], [{ name, factor: 1 }], declaration),
-    ...found([{ source: ConfigSource.staticBroker, texts: node.texts }], [synonym], declaration),
+    ...originsIn([{ source: ConfigSource.dynamicGroup, texts: own }], [{ name, factor: 1 }], declaration),
+    ...originsIn([{ source: ConfigSource.staticBroker, texts: node.texts }], [synonym], declaration),
   ];
-  return effective(declaration, candidates, synonym.name);
+  return firstValid(declaration, candidates, synonym.name);
 }
 
 /** The typed value of one broker config in effect. */
@@ -115,8 +115,8 @@ export function brokerConfigValue<Declaration extends SettingDeclaration>(
   node: NodeDefaults,
   declaration: Declaration,
 ): SettingValueOf<Declaration> {
-  const origins = found(brokerLayers(image, node), [{ name: declaration.name, factor: 1 }], declaration);
-  return effective(declaration, origins).value;
+  const origins = originsIn(brokerLayers(image, node), [{ name: declaration.name, factor: 1 }], declaration);
+  return firstValid(declaration, origins).value;
 }
 
 /** The typed value of one topic config in effect on this node. */
@@ -130,13 +130,13 @@ export function topicConfigValue<Declaration extends SettingDeclaration>(
   const text = configOf(image, { type: ConfigResourceType.topic, name: topic }).get(name);
   const own = text === undefined ? [] : [{ name, text, source: ConfigSource.dynamicTopic }];
   const synonyms = topicConfigSynonyms.get(name) ?? [];
-  return effective(declaration, [...own, ...found(brokerLayers(image, node), synonyms, declaration)]).value;
+  return firstValid(declaration, [...own, ...originsIn(brokerLayers(image, node), synonyms, declaration)]).value;
 }
 
 /** Whether a broker config has a valid value of its own, so that its default is not in effect. */
 export function isBrokerConfigSet(image: MetadataImage, node: NodeDefaults, declaration: SettingDeclaration): boolean {
-  const origins = found(brokerLayers(image, node), [{ name: declaration.name, factor: 1 }], declaration);
-  return effective(declaration, origins).source !== ConfigSource.default;
+  const origins = originsIn(brokerLayers(image, node), [{ name: declaration.name, factor: 1 }], declaration);
+  return firstValid(declaration, origins).source !== ConfigSource.default;
 }
 
 interface Layer {
@@ -144,6 +144,7 @@ interface Layer {
   readonly texts: ResourceConfig;
 }
 
+/** The sources of broker configs, by precedence: set on this broker, set on all brokers, the settings of the node. */
 function brokerLayers(image: MetadataImage, node: NodeDefaults): readonly Layer[] {
   const broker = { type: ConfigResourceType.broker, name: String(node.brokerId) };
   return [
@@ -153,7 +154,8 @@ function brokerLayers(image: MetadataImage, node: NodeDefaults): readonly Layer[
   ];
 }
 
-function found(
+/** The values that the layers have under any of these names, by precedence, converted to the unit of the declaration. */
+function originsIn(
   layers: readonly Layer[],
   synonyms: readonly ConfigSynonym[],
   declaration: SettingDeclaration,
@@ -174,7 +176,7 @@ function inTopicUnit(text: string, factor: number, declaration: SettingDeclarati
 }
 
 /** The first value that the declaration accepts. Strings that are no longer valid are ignored. */
-function effective(
+function firstValid(
   declaration: SettingDeclaration,
   candidates: readonly ConfigOrigin[],
   defaultName: string = declaration.name,

@@ -146,6 +146,7 @@ function writtenKeys(
   return { revision: to.revision, keys: before === after ? [] : [{ key: path, before, after }], candidates: [] };
 }
 
+/** Whether the candidate leads before or after the change. Only a leader has a fencing token other than 0. */
 function isAboutLeading({ before, after }: LeaderEvent): boolean {
   return (before?.token ?? 0) !== 0 || (after?.token ?? 0) !== 0;
 }

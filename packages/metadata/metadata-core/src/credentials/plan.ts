@@ -21,20 +21,21 @@ import { hasUser, needsFirstUser, unknownUser, userIdOf } from './users.ts';
 
 type Change = CredentialChange & { readonly mechanism: ScramMechanism };
 
+/** Groups the changes by user, and accepts or refuses all changes of one user together. */
 export function planAlterCredentials(
   image: MetadataImage,
   command: AlterCredentials,
   context: PlanContext,
 ): Plan<AlterCredentialsReply> {
   const records: RecordOf<'credentialSet' | 'credentialDeleted'>[] = [];
-  const level = levelProblem(image, 'credentials');
+  const featureLevelRefusal = levelProblem(image, 'credentials');
   let count = image.credentials.size;
   const isTooLong = command.changes.length > itemsPerCommandMax;
   const budget = new HeapBudget(image, context);
   const users = [...byUser(command.changes)].map(([user, changes]) => {
     const added = changes.filter((change) => change.kind === 'set' && !image.credentials.has(keyOf(change))).length;
     const problem =
-      level ??
+      featureLevelRefusal ??
       conditionProblem(image, user, command.condition) ??
       userProblem(image, changes) ??
       limitProblem(count + added, isTooLong) ??
@@ -44,7 +45,7 @@ export function planAlterCredentials(
     const userId = userIdOf(image, user) ?? context.randomTopicId();
     records.push(
       ...changes.map((change) => recordOf(change as Change, userId)),
-      ...endedPartners(image, user, changes),
+      ...pairedDeletions(image, user, changes),
     );
     return { user, outcome: success };
   });
@@ -52,7 +53,7 @@ export function planAlterCredentials(
 }
 
 /** A password that is replaced or deleted for one mechanism must not stay valid for the other one. */
-function endedPartners(
+function pairedDeletions(
   image: MetadataImage,
   user: string,
   changes: readonly CredentialChange[],

@@ -1,3 +1,4 @@
+/** Plans the start of a new `Generation`, which follows when the nodes start from copies of their data. */
 import { awaitsSharedEnd, ErrorCode, outcome, success, type TopicId, type TopicLife } from '@ottla/base';
 import { fencingRecords } from '../brokers/fence.ts';
 import { levelProblem } from '../features/levels.ts';
@@ -12,6 +13,7 @@ import type { BeginGeneration, BeginGenerationReply, ReportSharedEnds } from './
  */
 const revisionsPerMs = 1_000;
 
+/** Fences the brokers that have a session, and continues the revisions above all earlier ones. Does nothing if it has begun already. */
 export function planBeginGeneration(
   image: MetadataImage,
   command: BeginGeneration,
@@ -32,7 +34,10 @@ export function planBeginGeneration(
   };
 }
 
-/** The report of a deposed leader is ignored, because its successor may have a shorter log. */
+/**
+ * After a new generation, each partition leader reports where its restored log ends. The topic's incarnation (`TopicLife`) shares only the
+ * offsets below that with earlier ones. The report of a deposed leader is ignored, because its successor may have a shorter log.
+ */
 export function planReportSharedEnds(image: MetadataImage, { ends }: ReportSharedEnds): Plan<BeginGenerationReply> {
   const lives = new Map<TopicId, TopicLife>();
   for (const { topicId, partition, leaderEpoch, endOffset } of ends) {

@@ -17,6 +17,7 @@ import { putProblem } from './put-problem.ts';
 import { replyProblem, resultBytes } from './reply-size.ts';
 import { requestProblem, writtenPath } from './request-problem.ts';
 
+/** Runs `operations` if all conditions hold, and `otherwise` if not, like a transaction in etcd. All writes share one revision. */
 export function planTransact(image: MetadataImage, command: Transact, context: PlanContext): Plan<TransactReply> {
   const revision = nextRevision(image.coordination.revision);
   const problem = levelProblem(image, 'keys') ?? requestProblem(command, revision);
@@ -27,8 +28,8 @@ export function planTransact(image: MetadataImage, command: Transact, context: P
   const done = carryOut(image.coordination, operations, { revision, bytesMax });
   if ('problem' in done) return refused(image, done.problem);
   const { records, results } = done;
-  const full = new HeapBudget(image, context).take('keys', growthBytes(image.coordination, records));
-  if (full !== undefined) return refused(image, full);
+  const heapRefusal = new HeapBudget(image, context).take('keys', growthBytes(image.coordination, records));
+  if (heapRefusal !== undefined) return refused(image, heapRefusal);
   return {
     records,
     reply: {

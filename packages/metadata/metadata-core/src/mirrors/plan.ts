@@ -1,4 +1,7 @@
-/** Plans the changes of mirrors, and of the phases of their topics. */
+/**
+ * Plans the changes of mirrors, which copy topics from another cluster. Commands and records call a mirror a link. A mirror topic is
+ * read-only until it is promoted; `mirrorPhases` shows the steps.
+ */
 import { ErrorCode, outcome, type ProtocolOutcome, success, type TopicId, unreachable } from '@ottla/base';
 import { hasCapability, levelProblem } from '../features/levels.ts';
 import { HeapBudget } from '../heap-budget.ts';
@@ -123,6 +126,7 @@ function planNotes(mirror: MirrorState, notes: ReadonlyMap<string, string | null
   return budget.take('links', bytes, `With more state of mirror ${mirror.name}`) ?? records;
 }
 
+/** Stops copying one topic. If the reason is missed tombstones, it also clears `completeAtMs` in the topic's checkpoints. */
 function planStop(
   image: MetadataImage,
   link: string,
@@ -136,6 +140,7 @@ function planStop(
   return records;
 }
 
+/** Stores the checkpoints that partition leaders report. Reports of deposed leaders and outdated ones are ignored. */
 function planCheckpoints(image: MetadataImage, link: string, reports: readonly MirrorCheckpointReport[]): Planned {
   const records: MirrorRecord[] = [];
   for (const { topicId, partition, leaderEpoch, checkpoint } of reports) {
@@ -169,7 +174,10 @@ function planPromote(image: MetadataImage, link: string, topicIds: readonly Topi
   return records;
 }
 
-/** A topic becomes writable in the same commit that seals its last partition. */
+/**
+ * Stores the progress of a promotion. Each leader reports where its copy ends, and then that it is sealed: the transactions that were open
+ * there are aborted. A topic becomes writable in the same commit that seals its last partition.
+ */
 function planAdvance(image: MetadataImage, link: string, reports: readonly MirrorEndReport[]): Planned {
   const records: MirrorRecord[] = [];
   const advanced = new Set<TopicId>();

@@ -77,6 +77,7 @@ export class BrokerLoads {
   }
 }
 
+/** Compares two lists of costs. The first difference decides. */
 export function isLower(one: readonly number[], other: readonly number[]): boolean {
   const index = one.findIndex((value, at) => value !== other[at]);
   return index >= 0 && (one[index] ?? 0) < (other[index] ?? 0);

@@ -1,5 +1,6 @@
 /**
- * Decides when a comparison of logs ends (the unclean recovery of KIP-966).
+ * Decides when a comparison of logs ends (the unclean recovery of KIP-966). In a comparison, the replicas of a partition without a leader
+ * report their logs. The last complete replicas are its last ISR and its eligible leaders.
  *
  *     begun --a last complete replica reports--> timed wait --all have reported, or the time is over--> the most complete log leads
  *
@@ -26,7 +27,7 @@ export interface ComparisonResult {
   readonly isUnclean: boolean;
 }
 
-/** Undefined while the comparison goes on. */
+/** The replica with the most complete log, once the replicas that `wait` demands have reported. Undefined until then. */
 export function comparisonResult(
   state: PartitionState,
   brokers: Brokers,

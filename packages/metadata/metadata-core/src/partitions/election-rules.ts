@@ -1,4 +1,4 @@
-/** The configs of topics that decide which replicas can lead. */
+/** Derives the rules for a partition's elections from the configs of its topic, the brokers' settings and the feature level. */
 
 import type { BrokerId, NumberSetting } from '@ottla/base';
 import { parseSetting } from '@ottla/base';

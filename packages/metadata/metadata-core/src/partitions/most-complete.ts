@@ -7,10 +7,10 @@
  */
 import { completeReplicas, type PartitionState, type ReportedLog } from '../state/partition.ts';
 
-/** Undefined if there is no log. */
+/** Visits the logs from the most to the least recently complete one, and keeps the best so far. Undefined if there is no log. */
 export function mostComplete(state: PartitionState, logs: readonly ReportedLog[]): ReportedLog | undefined {
   const departures = (state.formerMembers ?? []).map(({ brokerId }) => brokerId);
-  // The writes of a drill were committed too, and have the highest epoch.
+  // Prefer the replicas that a standby has cut back. The others may still have the discarded writes of a drill, with the highest epoch.
   const cut = logs.filter(({ brokerId }) => state.uncutReplicas?.includes(brokerId) !== true);
   const ordered = (cut.length > 0 ? cut : [...logs]).sort(
     (one, other) =>
@@ -34,6 +34,7 @@ export function commonEnd(one: ReportedLog, other: ReportedLog): number {
   return Math.min(end, one.endOffset, other.endOffset);
 }
 
+/** Whether `log` is better than `best`: it continues it, is an undamaged equal, or has committed records after the two diverge. */
 function replaces({ uncleanEpoch = 0 }: PartitionState, log: ReportedLog, best: ReportedLog): boolean {
   const common = commonEnd(log, best);
   if (common === best.endOffset) return log.endOffset > common || (best.isDamaged && !log.isDamaged);

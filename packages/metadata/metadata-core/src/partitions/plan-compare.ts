@@ -1,4 +1,7 @@
-/** Plans the steps of comparisons of logs. A step of an earlier leader epoch or broker epoch has no effect. */
+/**
+ * Plans the steps of a comparison of logs (see `comparison.ts`): its start, a replica's report, and the timeout. A step of an earlier
+ * leader epoch or broker epoch has no effect.
+ */
 import { success } from '@ottla/base';
 import { levelProblem } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';

@@ -10,6 +10,7 @@ import { ElectionRules } from './election-rules.ts';
 import { nextState } from './next-state.ts';
 import { partitionRecord } from './partition-records.ts';
 
+/** Elects the preferred or an unclean leader for the given partitions. Without a list it tries all, and reports those that needed it. */
 export function planElectLeaders(
   image: MetadataImage,
   command: ElectLeaders,

@@ -43,14 +43,14 @@ export function planReassignPartitions(
       return { topic, partition, outcome: outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) };
     const move = { command, item, topic: found, state };
     const wanted =
-      outdated(item, found, state) ??
+      stalePlanProblem(item, found, state) ??
       growthProblem(image, context, move) ??
       balancerProblem(image, context, item, state) ??
       wantedChange(image, state, { item, mayResize: command.allowReplicationFactorChange, placement });
     if ('code' in wanted) return { topic, partition, outcome: wanted };
     const next = nextState(
       state,
-      hasCapability(image, 'handOvers') ? withNeeded(state, wanted, rules.of(topic)) : wanted,
+      hasCapability(image, 'handOvers') ? keepingNeededReplicas(state, wanted, rules.of(topic)) : wanted,
       rules.of(topic),
     );
     if (next !== state) records.push(partitionRecord(found.id, partition, next));
@@ -68,7 +68,7 @@ function itemProblem(image: MetadataImage, index: number, isRepeated: boolean): 
   return levelProblem(image, 'reassignments');
 }
 
-function outdated(
+function stalePlanProblem(
   { basedOn }: ReassignedPartition,
   { id }: TopicState,
   { partitionEpoch }: PartitionState,
@@ -100,6 +100,7 @@ interface Request {
   readonly mayResize: boolean;
 }
 
+/** The change that begins, replaces or (without `item.replicas`) cancels a reassignment. It starts from the original replicas. */
 function wantedChange(
   image: MetadataImage,
   state: PartitionState,
@@ -160,7 +161,7 @@ function reduced(
  * A new replica may lead before its move is cancelled or changed, or have the last copy (see `afterMove`). It then stays until the
  * leader has handed over or confirmed, like any replica that is removed.
  */
-function withNeeded(
+function keepingNeededReplicas(
   state: PartitionState,
   wanted: PartitionChangeWanted,
   rules: PartitionRules,

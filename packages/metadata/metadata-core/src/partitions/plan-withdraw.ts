@@ -1,4 +1,7 @@
-/** Plans the withdrawal of a damaged replica. The last replica with all committed records cannot withdraw. */
+/**
+ * Plans the withdrawal of a damaged replica: it leaves the ISR, so that it can copy its log from the leader again. The last replica with
+ * all committed records cannot withdraw.
+ */
 import { type BrokerId, ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
 import { levelProblem } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';

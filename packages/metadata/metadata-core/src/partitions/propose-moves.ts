@@ -54,6 +54,7 @@ function targetOf({ replicas, reassignment }: PartitionState): readonly BrokerId
   return reassignment === undefined ? replicas : replicas.filter((id) => !reassignment.removing.includes(id));
 }
 
+/** Adds replicas on the least loaded brokers, or removes the least useful ones, until each partition has the replication factor. */
 function resize(
   image: MetadataImage,
   loads: BrokerLoads,
@@ -105,6 +106,7 @@ function withoutLeastUseful(
   return replicas.filter((id) => id !== removed);
 }
 
+/** Replaces each replica of the leaving broker or host by one on the least loaded broker. Refused if too few brokers remain. */
 function decommission(
   image: MetadataImage,
   loads: BrokerLoads,

@@ -1,3 +1,4 @@
+/** Checks new partitions against the limits of a topic, of one command, of the cluster, and of the heap. */
 import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
 import { HeapBudget, partitionsHeapBytes } from '../heap-budget.ts';
 import type { MetadataImage } from '../image.ts';

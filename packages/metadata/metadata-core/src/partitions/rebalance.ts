@@ -73,7 +73,7 @@ function untilStable(scopes: readonly Scope[], change: (scope: Scope) => boolean
   for (let hasChanged = true; hasChanged; ) hasChanged = scopes.map(change).includes(true);
 }
 
-/** Among equal brokers the wider scopes decide, which saves later moves. */
+/** Evens out the replicas or leaders of one scope, and returns whether any moved. The wider scopes break ties, which saves later moves. */
 function level(scope: Scope, unit: Unit, ids: readonly BrokerId[], link: Link<Partition>): boolean {
   const scopes = [scope, ...scope.wider];
   const compare = (one: BrokerId, other: BrokerId): number =>

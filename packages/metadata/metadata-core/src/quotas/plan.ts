@@ -12,6 +12,7 @@ import { quotaValueProblem } from './quota-names.ts';
 
 type Named = { readonly entity: QuotaEntity } | { readonly problem: string };
 
+/** Accepts or refuses each entry separately. An entry changes the quotas of one entity: a user, a client id, or the pair of both. */
 export function planAlterQuotas(
   image: MetadataImage,
   command: AlterQuotas,
@@ -33,8 +34,8 @@ export function planAlterQuotas(
         ErrorCode.POLICY_VIOLATION,
         `A cluster has at most ${quotaEntitiesMax} entities with quotas, and a request at most ${itemsPerCommandMax}; delete some first.`,
       );
-    const full = isNew ? budget.take('quotas', weighQuota(key)) : undefined;
-    if (full !== undefined) return { outcome: full };
+    const heapRefusal = isNew ? budget.take('quotas', weighQuota(key)) : undefined;
+    if (heapRefusal !== undefined) return { outcome: heapRefusal };
     if (isNew) entities += 1;
     if (!command.validateOnly) records.push(...recordsOf(image, named.entity, changes));
     return { outcome: success };

@@ -1,3 +1,4 @@
+/** Applies the records of `records/brokers.ts` to the metadata image. */
 import type { BrokerEpoch, BrokerId } from '@ottla/base';
 import type { MetadataImage } from '../image.ts';
 import type { RecordOf } from '../record.ts';

@@ -1,3 +1,4 @@
+/** Applies the start of a new `Generation`: after a restore from a copy, it discards the state that may be outdated. */
 import type { ProducerId } from '@ottla/base';
 import { hasCapability } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
@@ -11,7 +12,7 @@ import { isInternalTopic } from '../state/topic-name.ts';
 import { pausedMirrors } from './mirrors.ts';
 
 /**
- * Keeps only keys without a session. Partition logs may be newer than the restored metadata. They refuse a leader epoch
+ * Drops all sessions with their keys and candidates. Partition logs may be newer than the restored metadata. They refuse a leader epoch
  * below their own, and treat the first batch of a known producer id as a duplicate. So leader epochs and producer ids
  * also continue above all earlier ones.
  */
@@ -26,7 +27,7 @@ export function replayGenerationBegun(image: MetadataImage, record: RecordOf<'ge
     brokers: withoutMarks(image.brokers),
     // The revision is computed from the time. A cluster never allocates more producer ids than revisions.
     nextProducerId: Math.max(image.nextProducerId, revision) as ProducerId,
-    // The bucket may have objects that this metadata does not know, so nothing may be deleted before a take-over.
+    // The bucket may have objects that this metadata does not know, so nothing may be deleted until it is claimed again.
     bucket: image.bucket.owner === '' ? image.bucket : { ...image.bucket, owner: '' },
     links: pausedMirrors(image),
     standby: image.standby && { ...image.standby, generation: revision },
@@ -36,8 +37,8 @@ export function replayGenerationBegun(image: MetadataImage, record: RecordOf<'ge
 }
 
 /**
- * The nodes were copied one after another, so the metadata of the last copy knows later marks than the other copies have. The operator has
- * chosen these copies, and partitions must not wait for replicas that may never return.
+ * Forgets how far the logs of each broker had come (`DirectoryMark`). The nodes were copied one after another, so the earlier copies would
+ * count as outdated. The operator has chosen these copies, and partitions must not wait for replicas that may never return.
  */
 function withoutMarks(brokers: MetadataImage['brokers']): MetadataImage['brokers'] {
   let result = brokers;
@@ -45,11 +46,14 @@ function withoutMarks(brokers: MetadataImage['brokers']): MetadataImage['brokers
   return result;
 }
 
-/** A mirror or a restore that still fills a topic writes the same records at the same offsets again, so that life goes on. */
+/**
+ * Gives the topics new incarnations (`TopicLife`), because they will reuse offsets. Internal topics keep theirs. So does a topic that a
+ * mirror or a restore still fills, because that writes the same records at the same offsets again.
+ */
 function withNewLives(image: MetadataImage, revision: number): MetadataImage {
   if (!hasCapability(image, 'topicLives')) return image;
   let { topics } = image;
-  // The request that has set a seal belongs to the past, and a restored copy may have no bucket and so nobody who removes it.
+  // A seal blocks writes during the restore of a topic. It is dropped, because a cluster without a bucket would never remove it.
   for (const { seal: _, ...topic } of image.topics.values()) {
     const isFilled = isRestoring(topic) || (topic.mirror !== undefined && topic.mirror.phase !== 'promoted');
     const keepsLife = isFilled || isInternalTopic(topic.name);

@@ -1,4 +1,4 @@
-/** Applies the records about mirrors and mirror topics, and creates those of a snapshot. */
+/** Applies the records about mirrors and mirror topics, and creates those of a snapshot. Records and the image call a mirror a link. */
 import { unreachable } from '@ottla/base';
 import { PersistentMap } from '../collections/persistent-map.ts';
 import type { MetadataImage } from '../image.ts';
@@ -60,8 +60,8 @@ function withoutMirror(image: MetadataImage, name: string): MetadataImage {
 }
 
 /**
- * Restored metadata may be older than a promotion. A running mirror would then overwrite the offsets of groups that have moved here, and
- * repeat the source's deletions.
+ * Pauses all mirrors after a restore, because the restored metadata may be older than a promotion. A running mirror would then overwrite
+ * the offsets of groups that have moved here, and repeat the source's deletions.
  */
 export function pausedMirrors({ links: mirrors }: MetadataImage): MetadataImage['links'] {
   let paused = mirrors;

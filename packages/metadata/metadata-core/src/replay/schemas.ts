@@ -55,6 +55,7 @@ function withSchema(registry: RegistryState, schema: StoredSchema): RegistryStat
   };
 }
 
+/** Inserts a version in order, or updates its `deleted` flag. Ignored if the schema is unknown, or the version has another schema. */
 function withVersion(registry: RegistryState, record: RecordOf<'versionSet'>): RegistryState {
   const { subject: name, version, id, deleted, revision } = record;
   const subject = subjectOf(registry, name);
@@ -68,6 +69,7 @@ function withVersion(registry: RegistryState, record: RecordOf<'versionSet'>): R
   return withSubject({ ...registry, uses }, { ...subject, versions, revision });
 }
 
+/** A soft deletion only marks the versions. A permanent one removes them, and the schemas that no other version uses. */
 function withoutVersions(registry: RegistryState, record: RecordOf<'versionsDeleted'>): RegistryState {
   const { subject: name, permanent, revision } = record;
   const subject = subjectOf(registry, name);

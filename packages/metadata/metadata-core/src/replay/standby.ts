@@ -1,4 +1,6 @@
-/** Applies the records about the two sites, and converts their state to records. */
+/**
+ * Applies the records of `records/standby.ts` to the metadata image, and recreates them for a snapshot. `state/standby.ts` has the terms.
+ */
 import type { TopicId } from '@ottla/base';
 import { PersistentMap } from '../collections/persistent-map.ts';
 import type { MetadataImage } from '../image.ts';
@@ -53,6 +55,7 @@ function byKey([one]: readonly [string, unknown], [other]: readonly [string, unk
   return one < other ? -1 : 1;
 }
 
+/** Replaces the `Site` fields. The saved metadata of a drill is dropped in the phase `following`, and the set-aside list in a new era. */
 function withSite(before: StandbyState | undefined, site: Site): StandbyState {
   return {
     ...site,

@@ -15,6 +15,9 @@ import {
 import { type AddVersion, type ChangeRegistryReply, RegistryCode, type RegistryRefusal } from './commands.ts';
 import { modeProblem, registryRefusal } from './refusals.ts';
 
+/**
+ * Assigns the id and the version, unless the request gives them. The reply is `stale` if a subject has changed since the caller read it.
+ */
 export function planAddVersion(
   image: MetadataImage,
   subject: Subject,

@@ -1,4 +1,7 @@
-/** Plans the changes of a site, except those of its phase. */
+/**
+ * Plans the changes of a site, which is one of two clusters that are paired as primary and standby. `state/standby.ts` explains the terms,
+ * and `planPhase` plans the changes of the phase.
+ */
 import { counted, ErrorCode, type LeaderEpoch } from '@ottla/base';
 import { decodeRecords } from '../encode-records.ts';
 import { hasCapability, levelProblem } from '../features/levels.ts';
@@ -22,6 +25,7 @@ import { planned, refused, type SitePlan, siteRecord, withIncomplete } from './s
 
 type Change<Kind> = Extract<StandbyChange, { readonly kind: Kind }>;
 
+/** Except for `pair`, a change is refused unless `version` is the current version of the site, or -1 for any. */
 export function planChangeStandby(
   image: MetadataImage,
   { version, change }: ChangeStandby,
@@ -56,8 +60,8 @@ export function planChangeStandby(
 }
 
 /**
- * A plain counter would repeat: a primary that is reverted from 9 to 5 and followed again counts 6 a second time, and a later revert to the
- * first 8 would pass. The time keeps such histories apart. With a wrong clock, the serial still rises by one.
+ * Gives the primary's next point a serial: the current time, or the last serial plus one if that is higher. A plain counter would repeat: a
+ * primary that is reverted from 9 to 5 and followed again counts 6 a second time, and a later revert to the first 8 would go unnoticed.
  */
 function planCountPoint(image: MetadataImage, site: StandbyState, { nowMs }: Change<'countPoint'>): SitePlan {
   const problem = levelProblem(image, 'pointSerials');
@@ -66,6 +70,7 @@ function planCountPoint(image: MetadataImage, site: StandbyState, { nowMs }: Cha
   return planned([siteRecord(site, { version: site.version, pointSerial })]);
 }
 
+/** Makes this cluster a primary or an empty standby. If the two sites are paired already, it updates the details of the other one. */
 function planPair(image: MetadataImage, { other, isStandby, era, validateOnly }: Change<'pair'>): SitePlan {
   const problem = pairProblem(image, other.clusterId, isStandby);
   if (problem !== undefined) return refused(problem);
@@ -101,6 +106,7 @@ function pairProblem(image: MetadataImage, otherId: string, isStandby: boolean):
   return `Cluster ${clusterId} has ${contents.join(', ')}, which it would lose as a standby${example}. Use an empty cluster, and check that the two sites are not swapped.`;
 }
 
+/** Ends the pair. A primary keeps its data. A standby that has a point must be promoted first, and one without loses its topics. */
 function planUnpair(
   image: MetadataImage,
   { phase, point, other }: StandbyState,
@@ -130,6 +136,7 @@ function deletedTopics({ topics }: MetadataImage): MetadataRecord[] {
   return [...topics.keys()].map((topicId) => ({ kind: 'topicDeleted', topicId }));
 }
 
+/** Prepares a standby for copying: creates the topics and partitions that it lacks, and keeps its leader epochs above the primary's. */
 function planStage(image: MetadataImage, site: StandbyState, change: Change<'stage'>, context: PlanContext): SitePlan {
   const isAhead = site.leaderEpoch > change.leaderEpoch;
   const leaderEpoch = (isAhead ? site.leaderEpoch : change.leaderEpoch + leaderEpochsAheadOfPrimary) as LeaderEpoch;

@@ -1,4 +1,9 @@
-/** What the metadata knows about the bucket. The lists of segments are in the bucket, so this does not grow with them. */
+/**
+ * What the metadata knows about the bucket, the object store for tiered segments and backup points. The lists of segments are in the
+ * bucket, so this state does not grow with them.
+ *
+ * A claim is an object in the bucket that names the cluster which owns it. A take-over changes the owner, and begins a new era.
+ */
 import type { TopicId } from '@ottla/base';
 
 /** The committed state of a partition's archive, which is its batches in the bucket. */
@@ -20,7 +25,7 @@ export interface ArchivePointer {
   readonly stableOffset: number;
   /** The leader epoch of the last batch; -1 if there is none. */
   readonly lastEpoch: number;
-  /** Compaction had removed records before their upload, because of newer ones below this offset. 0 if it had not. */
+  /** If compaction removed records before their upload, the newer records of their keys are below this offset. Otherwise 0. */
   readonly completeOffset: number;
   readonly bytes: number;
   readonly segments: number;
@@ -67,9 +72,9 @@ export interface KeptPoint {
   readonly precedesDeletion?: boolean | undefined;
   /** It does not expire before this time, because a node checks it for the restore of a topic. */
   readonly heldUntilMs?: number | undefined;
-  /** When a node last finished reading it, and found it whole. */
+  /** When a node last read all its objects, and found them intact. */
   readonly provedAtMs?: number | undefined;
-  /** That proof has read each object after this time. Those that earlier points have too were read for them. */
+  /** That check has read each object after this time. An object that earlier points share was read during their checks. */
   readonly readSinceMs?: number | undefined;
   /** One of its objects that is missing or damaged. */
   readonly damage?: string | undefined;

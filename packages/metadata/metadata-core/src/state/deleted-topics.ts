@@ -6,7 +6,7 @@ import type { TopicId } from '@ottla/base';
 import { PersistentMap } from '../collections/persistent-map.ts';
 import { deletedTopicsKept } from '../limits.ts';
 
-/** Two groups, so that old topics are forgotten without an order among them. */
+/** Two groups of deletions. When `newer` is full it replaces `older`, so old ones are forgotten without tracking their order. */
 export interface DeletedTopics {
   /** Empty, or `deletedTopicsKept` ids. */
   readonly older: Deletions;
@@ -15,7 +15,7 @@ export interface DeletedTopics {
 }
 
 interface Deletions {
-  /** With the name of each topic, which is empty below the feature level of lives. */
+  /** The name of each deleted topic. It is empty if the deletion happened below the feature level of `topicLives`. */
   readonly ids: PersistentMap<TopicId, string>;
   readonly names: PersistentMap<string, true>;
 }

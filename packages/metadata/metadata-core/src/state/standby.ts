@@ -1,5 +1,7 @@
 /**
- * The state of a cluster that is one of two sites.
+ * The state of a site, which is one of two paired clusters. The primary serves clients. The standby copies it in points, each a consistent
+ * state of one moment. Promoting the standby cuts its logs back to the last point, and begins a new era. A drill opens the standby for a
+ * test, and discards the writes afterwards.
  *
  *     primary ◀─▶ closing ─▶ replaced ─▶ returning ─▶ following ─▶ promoting ─▶ primary
  *        └───────────────────────▲                      │   ▲
@@ -54,7 +56,7 @@ export interface StandbyPoint {
 export const unknownGeneration = -1;
 /** No topic can have this name. */
 export const wholeMetadata = '(metadata)';
-/** Among the incomplete parts, from the decision to follow a primary backwards until the newer records are set aside. */
+/** An entry of `StandbyPoint.incomplete` while the standby goes back to a reverted primary, until its newer records are set aside. */
 export const pendingRewind = '(rewind)';
 
 /** The newest state of its primary that a standby has acted on. It is stored before any record of that state is copied. */
@@ -136,7 +138,7 @@ export function whySiteIsClosed(
   };
 }
 
-/** A primary and a returning site have compacted their logs without regard to a point. */
+/** Whether the logs can still be cut back to the point. A primary and a returning site have compacted theirs without regard to one. */
 const keepsPoint: Readonly<Record<SitePhase, boolean>> = {
   primary: false,
   closing: false,

@@ -41,7 +41,10 @@ export function sourceOfNewTopic(
   return isAutomatic(image, topic, node) ? 'default' : 'chosen';
 }
 
-/** For clients. An operator who has set `default.replication.factor=1` since has chosen that for the topic, which will not grow. */
+/**
+ * Whether a topic's replication factor is the default or was chosen, as clients see it. If an operator has since set
+ * `default.replication.factor=1`, the topic will not grow, so its factor counts as chosen.
+ */
 export function replicationSourceOf(
   image: MetadataImage,
   topic: TopicState,

@@ -36,6 +36,7 @@ import { weighConfig, weighTopic } from '../state/weights.ts';
 import type { CreatedTopic, CreateTopics, CreateTopicsReply, NewTopic } from './commands.ts';
 import { sourceOfNewTopic, withReplication } from './default-replication.ts';
 
+/** Checks each topic, assigns its replicas, and returns its records. A refused topic does not affect the others. */
 export function planTopicsAsGiven(
   image: MetadataImage,
   command: CreateTopics,

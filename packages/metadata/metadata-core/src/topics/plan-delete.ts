@@ -16,7 +16,7 @@ export function planDeleteTopics(
   context: PlanContext,
 ): Plan<DeleteTopicsReply> {
   const allowed = brokerConfigValue(image, context.node, clusterConfigDeclarations.deleteTopicEnable);
-  const gone = new Set<TopicId>();
+  const deletedIds = new Set<TopicId>();
   const repeated = repeatedKeys(command.topics, (reference) => keyOf(image, reference));
   const repeatedAsGiven = repeatedKeys(command.topics, keyAsGiven);
   const topics = command.topics.map((reference, index): DeletedTopic => {
@@ -32,9 +32,9 @@ export function planDeleteTopics(
       const topic = repeatedAsGiven.has(keyAsGiven(reference)) ? undefined : topicOf(image, reference);
       return refusal(topic === undefined ? reference : { name: topic.name, topicId: topic.id }, namedTwice);
     }
-    return deleteOne(image, reference, gone);
+    return deleteOne(image, reference, deletedIds);
   });
-  const records = [...gone].map((topicId): MetadataRecord => {
+  const records = [...deletedIds].map((topicId): MetadataRecord => {
     const name = hasCapability(image, 'topicLives') ? image.topics.get(topicId)?.name : undefined;
     return { kind: 'topicDeleted', topicId, ...(name !== undefined && { name }) };
   });
@@ -85,7 +85,7 @@ function topicOf(image: MetadataImage, { name, topicId }: TopicReference): Topic
   return name !== undefined ? topicByName(image, name) : image.topics.get(topicId ?? noTopicId);
 }
 
-function deleteOne(image: MetadataImage, reference: TopicReference, gone: Set<TopicId>): DeletedTopic {
+function deleteOne(image: MetadataImage, reference: TopicReference, deletedIds: Set<TopicId>): DeletedTopic {
   const { name, topicId } = reference;
   const topic = topicOf(image, reference);
   if (topic === undefined)
@@ -95,7 +95,7 @@ function deleteOne(image: MetadataImage, reference: TopicReference, gone: Set<To
         ? outcome(ErrorCode.UNKNOWN_TOPIC_ID, `There is no topic with id ${topicId ?? noTopicId}.`)
         : outcome(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no topic ${name}.`),
     );
-  gone.add(topic.id);
+  deletedIds.add(topic.id);
   return { name: topic.name, topicId: topic.id, outcome: success };
 }
 

@@ -25,7 +25,10 @@ interface Enrolment {
   readonly leaderAddress: string;
 }
 
-/** One attempt. Returns the reason of a failure, as part of a sentence. */
+/**
+ * Finds a member that knows the leader, and asks the leader for a node id unless the settings have one. It makes one attempt, and returns
+ * the reason of a failure as part of a sentence.
+ */
 export async function enrol(rpc: RpcNetwork, options: EnrolOptions): Promise<Enrolment | string> {
   const { targets, address, clusterId: wanted } = options;
   const probes = await Promise.all(targets.map((target) => probe(rpc, undefined, target)));

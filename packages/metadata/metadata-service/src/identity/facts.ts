@@ -1,4 +1,7 @@
-/** The input and the result of `decideIdentity`. */
+/**
+ * The input and the result of `decideIdentity`, which decides whether a starting node bootstraps a cluster, joins one, resumes as a member,
+ * waits, or refuses to start.
+ */
 import { OttlaError, type UnreachedReason } from '@ottla/base';
 import type { EntryId, Membership, NodeId, RaftStatus } from '@ottla/raft-core';
 import type { InitialVoter } from '@ottla/raft-node';

@@ -35,7 +35,7 @@ export interface LegacyLogOptions {
   readonly clusterId: string;
 }
 
-/** Undefined if the store has no legacy log. */
+/** Reads and validates the legacy snapshot and entries, and returns them as one snapshot. Undefined if the store has no legacy log. */
 export async function readLegacyLog(
   store: KeyValueStore,
   { path, crc32c, clusterId }: LegacyLogOptions,
@@ -53,7 +53,7 @@ export async function readLegacyLog(
   const reading: Reading = { store, path, crc32c, keys: [stateKey] };
   const pieces = [...(await readPieces(reading, state)), ...(await readEntries(reading, state))];
   await mustHoldNothingElse(reading);
-  mustBeOf(clusterId, path, pieces);
+  checkRecordsAndCluster(clusterId, path, pieces);
   // The first entry of a Raft log is 1, that of the legacy one was 0.
   return {
     last: { index: state.end as LogIndex, term: state.term },
@@ -66,7 +66,11 @@ async function readPieces(reading: Reading, state: LegacyState): Promise<readonl
   const pieces: Uint8Array[] = [];
   for (let number = 0; number < state.snapshotPieces; number += 1) {
     const location = { position: state.snapshotPosition, number };
-    const bytes = await taken(reading, pieceKey(state.snapshotPosition, number), `piece ${number} of the snapshot`);
+    const bytes = await readRequired(
+      reading,
+      pieceKey(state.snapshotPosition, number),
+      `piece ${number} of the snapshot`,
+    );
     const piece = decodePiece(bytes, location, reading.crc32c);
     if (piece === undefined) throw damaged(reading.path, `piece ${number} of the snapshot fails its checksum`);
     pieces.push(piece);
@@ -78,7 +82,7 @@ async function readPieces(reading: Reading, state: LegacyState): Promise<readonl
 async function readEntries(reading: Reading, state: LegacyState): Promise<readonly Uint8Array[]> {
   const entries: Uint8Array[] = [];
   for (let position: number = state.first; position < state.end; position += 1) {
-    const bytes = await taken(reading, entryKey(position), `entry ${position}`);
+    const bytes = await readRequired(reading, entryKey(position), `entry ${position}`);
     const entry = decodeEntry(bytes, position, reading.crc32c);
     if (entry === undefined) throw damaged(reading.path, `entry ${position} fails its checksum`);
     entries.push(entry);
@@ -86,7 +90,7 @@ async function readEntries(reading: Reading, state: LegacyState): Promise<readon
   return entries;
 }
 
-async function taken({ store, path, keys }: Reading, key: Uint8Array, name: string): Promise<Uint8Array> {
+async function readRequired({ store, path, keys }: Reading, key: Uint8Array, name: string): Promise<Uint8Array> {
   const bytes = await store.get(key);
   if (bytes === undefined) throw damaged(path, `${name} is missing`);
   keys.push(key);
@@ -94,7 +98,7 @@ async function taken({ store, path, keys }: Reading, key: Uint8Array, name: stri
 }
 
 /** Every record is decoded before anything is changed. The log of another cluster is not changed. */
-function mustBeOf(clusterId: string, path: string, pieces: readonly Uint8Array[]): void {
+function checkRecordsAndCluster(clusterId: string, path: string, pieces: readonly Uint8Array[]): void {
   let found = clusterId;
   try {
     for (const piece of pieces)

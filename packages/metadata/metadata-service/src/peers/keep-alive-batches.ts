@@ -12,8 +12,8 @@ interface Batch {
 
 export class KeepAliveBatches {
   readonly #timers: Timers;
-  readonly #due: () => void;
-  readonly #underWay = new Map<number, Batch>();
+  readonly #onReady: () => void;
+  readonly #inFlight = new Map<number, Batch>();
   #gathered: Batch = { sessionIds: [], settle: [] };
   #ready: Batch[] = [];
   #timer: Timer | undefined;
@@ -23,7 +23,7 @@ export class KeepAliveBatches {
   /** `due` is called when a batch is ready. */
   constructor(timers: Timers, due: () => void) {
     this.#timers = timers;
-    this.#due = due;
+    this.#onReady = due;
   }
 
   get hasDue(): boolean {
@@ -32,7 +32,7 @@ export class KeepAliveBatches {
 
   /** Whether no keep-alive waits or is in flight. */
   get isIdle(): boolean {
-    return this.#underWay.size === 0 && this.#ready.length === 0 && this.#gathered.sessionIds.length === 0;
+    return this.#inFlight.size === 0 && this.#ready.length === 0 && this.#gathered.sessionIds.length === 0;
   }
 
   add(session: SessionId): Promise<KeepAliveResult> {
@@ -46,24 +46,25 @@ export class KeepAliveBatches {
     });
   }
 
-  /** Takes the batch to send. */
+  /** Takes the batches that are ready to send. */
   take(): readonly ForwardedSigns[] {
     const ready = this.#ready;
     this.#ready = [];
     return ready.map((batch) => {
       const correlationId = this.#nextId++;
-      this.#underWay.set(correlationId, batch);
+      this.#inFlight.set(correlationId, batch);
       return { correlationId, sessionIds: batch.sessionIds };
     });
   }
 
+  /** Settles the keep-alives of a batch with the leader's response. `gone` lists the sessions that have ended. */
   heard({ correlationId, notLeader, gone }: ForwardedSignsHeard): void {
-    const batch = this.#underWay.get(correlationId);
+    const batch = this.#inFlight.get(correlationId);
     if (batch === undefined) return;
-    this.#underWay.delete(correlationId);
-    const over = new Set<number>(gone);
+    this.#inFlight.delete(correlationId);
+    const endedSessions = new Set<number>(gone);
     for (const [at, id] of batch.sessionIds.entries())
-      batch.settle[at]?.(notLeader ? 'notLeader' : over.has(id) ? 'gone' : 'alive');
+      batch.settle[at]?.(notLeader ? 'notLeader' : endedSessions.has(id) ? 'gone' : 'alive');
   }
 
   /** Stops sending. Batches in flight may still get a response. */
@@ -73,15 +74,15 @@ export class KeepAliveBatches {
     const unsent = [...this.#ready, this.#gathered];
     this.#ready = [];
     this.#gathered = { sessionIds: [], settle: [] };
-    giveUp(unsent);
+    settleAsNotLeader(unsent);
   }
 
   /** Settles all keep-alives, because no response will come. */
   close(): void {
     this.retire();
-    const inFlight = [...this.#underWay.values()];
-    this.#underWay.clear();
-    giveUp(inFlight);
+    const inFlight = [...this.#inFlight.values()];
+    this.#inFlight.clear();
+    settleAsNotLeader(inFlight);
   }
 
   /** Completes the current batch. */
@@ -91,10 +92,10 @@ export class KeepAliveBatches {
     if (this.#gathered.sessionIds.length === 0) return;
     this.#ready.push(this.#gathered);
     this.#gathered = { sessionIds: [], settle: [] };
-    this.#due();
+    this.#onReady();
   }
 }
 
-function giveUp(batches: readonly Batch[]): void {
+function settleAsNotLeader(batches: readonly Batch[]): void {
   for (const { settle } of batches) for (const one of settle) one('notLeader');
 }

@@ -33,6 +33,7 @@ export function introductionServer(options: IntroductionServerOptions): RpcRegis
   }));
 }
 
+/** The response to a probe. `leaderId` is -1 without a known leader, and `commitTerm` until an entry of the current term is committed. */
 function introductionOf(options: IntroductionServerOptions): IntroduceResponse {
   const { clusterId, nodeId, status, onlyBroker = false, processId = '' } = options;
   const node = {

@@ -30,16 +30,16 @@ export interface ProbingQuorum {
 export type NewMemberVerdict =
   { readonly kind: 'fine' } | { readonly kind: 'again' | 'refused'; readonly sentence: string };
 
-/** Validates the response of a node. */
+/** Checks the probe response of a node: its ids and roles, and that it has no quorum or longer log of its own. */
 export function validateNewMember(
   { id, address, votes, learns = false }: NewMember,
   found: IntroduceResponse,
   { clusterId, bootstrapId, leaderAddress, members, commit, leaderId }: ProbingQuorum,
 ): NewMemberVerdict {
   const who = `node ${found.nodeId} at ${address}`;
-  const itsOwn = found.clusterId !== clusterId;
+  const isOfOtherCluster = found.clusterId !== clusterId;
   const fresh = 'stop it, and start it with an empty data directory, under an id that was never used';
-  if (itsOwn)
+  if (isOfOtherCluster)
     return refused(
       `the node at ${address} is node ${found.nodeId} of cluster ${printable(found.clusterId)}, and this is cluster ${clusterId}: correct the address, or ${fresh}, with --cluster-id ${clusterId} --metadata-nodes ${members}`,
     );

@@ -105,7 +105,7 @@ export class OwnQuorum implements QuorumAccess {
     const { id, membership } = member.status();
     if (to === id) return success;
     const begun = member.transferTo(to as NodeId);
-    if (begun.kind === 'accepted') return await this.#transferred(member, to);
+    if (begun.kind === 'accepted') return await this.#waitForTransfer(member, to);
     if (begun.reason === 'notLeader') return notLeading;
     if (begun.reason === 'transferring') return transferring;
     return outcome(
@@ -148,7 +148,7 @@ export class OwnQuorum implements QuorumAccess {
   }
 
   /** Resolves when the other node leads, when it certainly does not, or after the time limit. */
-  async #transferred(member: LogMember, to: number): Promise<ProtocolOutcome> {
+  async #waitForTransfer(member: LogMember, to: number): Promise<ProtocolOutcome> {
     const timedOut = outcome(
       ErrorCode.REQUEST_TIMED_OUT,
       `Node ${to} did not become the leader in time; check that it runs and has the whole log, then try again.`,

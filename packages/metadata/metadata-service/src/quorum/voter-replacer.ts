@@ -1,4 +1,7 @@
-/** The shell of `planReplacement` and `planPromotion`. It runs while this node leads the metadata. */
+/**
+ * Keeps the metadata quorum at its full strength. While this node leads, it periodically gives the vote of a lost voter to a learner, and
+ * promotes learners if the quorum has too few voters. `voter-replacement.ts` decides; this class probes and proposes.
+ */
 import { type Logger, type Repeater, type RpcNetwork, repeat, type Timers } from '@ottla/base';
 import { hasCapability, type MetadataImage, type NodeDefaults, voterAwayMs } from '@ottla/metadata-core';
 import type { IntroduceResponse } from '@ottla/rpc';
@@ -31,11 +34,14 @@ export class VoterReplacer {
   /** Undefined if this node does not lead. */
   #checks: Repeater | undefined;
   /** The lost voter for which the lack of a successor was logged. */
-  #logged: number | undefined;
+  #loggedLostVoter: number | undefined;
   /** Empty if this node does not lead. */
   #stalls: Stalls = new Map();
-  /** The learners that were last found to be mere brokers. A cluster with one voter and 100 brokers must not probe them every second. */
-  #searched = { learners: '', agoMs: 0 };
+  /**
+   * The last search that found too few learners with the role `metadata`: their joined addresses, and the time since then. The same
+   * learners are probed again only after `voterSearchMsMax`, or a cluster with one voter would probe its 100 brokers every second.
+   */
+  #lastFailedSearch = { learners: '', agoMs: 0 };
 
   constructor(options: VoterReplacerOptions) {
     this.#options = options;
@@ -53,13 +59,13 @@ export class VoterReplacer {
     this.#stalls = new Map();
   }
 
-  /** Returns the time until the next check. */
+  /** Replaces a lost voter if a learner can succeed it. If none is lost, adds missing voters. Returns the time until the next check. */
   async #check(elapsedMs: number): Promise<number> {
     const { platform, idleLeader } = this.#options;
     const before = this.#observe(elapsedMs);
     const lost = before && lostVoter(before);
     if (before === undefined || lost === undefined) {
-      this.#logged = undefined;
+      this.#loggedLostVoter = undefined;
       if (before !== undefined) await this.#completeVoters(before, elapsedMs);
       return voterCheckMs;
     }
@@ -81,22 +87,23 @@ export class VoterReplacer {
     return voterCheckMs;
   }
 
-  /** Records the directories of the voters, and promotes learners if voters are missing. */
+  /** Stores the ids of the voters' data directories if the membership lacks some. Otherwise promotes learners if voters are missing. */
   async #completeVoters(before: ReplacementInput, elapsedMs: number): Promise<void> {
     const { platform, idleLeader } = this.#options;
     if (!hasCapability(before.image, 'bootstrapIds') || !mayChange(before)) return;
     if (idleLeader()?.hasUnrecordedVoters) {
+      // Each membership change stores the known directory ids, so proposing the same members again is enough.
       await idleLeader()?.changeMembership(before.status.membership);
       return;
     }
     const addresses = learnerAddresses(before);
     const missing = missingVoters(before.status);
-    this.#searched.agoMs += elapsedMs;
+    this.#lastFailedSearch.agoMs += elapsedMs;
     if (missing === 0 || addresses.length < missing) return;
-    if (this.#searched.learners === addresses.join() && this.#searched.agoMs < voterSearchMsMax) return;
+    if (this.#lastFailedSearch.learners === addresses.join() && this.#lastFailedSearch.agoMs < voterSearchMsMax) return;
     const learners = await this.#probe(addresses);
     if (learners.filter(({ onlyBroker }) => onlyBroker).length > addresses.length - missing)
-      this.#searched = { learners: addresses.join(), agoMs: 0 };
+      this.#lastFailedSearch = { learners: addresses.join(), agoMs: 0 };
     const input = this.#observe(0);
     const target = input && planPromotion(input, learners);
     if (target !== undefined && (await idleLeader()?.changeMembership(target))?.kind === 'committed')
@@ -108,6 +115,7 @@ export class VoterReplacer {
     return queryMembers(rpc, clusterId, addresses);
   }
 
+  /** The current input for the decisions, after adding `elapsedMs` to the stalls. Undefined unless this node is an idle leader. */
   #observe(elapsedMs: number): ReplacementInput | undefined {
     const image = this.#options.image();
     const member = this.#options.idleLeader();
@@ -119,8 +127,8 @@ export class VoterReplacer {
   }
 
   #logNoSuccessor(lost: number): void {
-    if (this.#logged === lost) return;
-    this.#logged = lost;
+    if (this.#loggedLostVoter === lost) return;
+    this.#loggedLostVoter = lost;
     this.#options.platform.logger.warn('metadata.voter_lost', {
       lost,
       reason: 'no learner with the role metadata has caught up, so none can take its vote',

@@ -26,7 +26,7 @@ import type { CommittedEntry, LogSnapshot } from '../log/replicated-log.ts';
 
 export class CommittedState {
   readonly checksums: ChecksumHistory = new ChecksumHistory();
-  /** Called before a delta, with the brokers that were or may have been active in the images that it leaves out. */
+  /** Called before a delta with the brokers that were or may have been active meanwhile. A delta can span many entries, and hide that. */
   onServed: (ids: readonly BrokerId[]) => void = () => undefined;
   /** The replayed steps of entries that this node has proposed, until they are committed. */
   readonly #replayed = new WeakMap<Uint8Array, readonly ReplayedStep[]>();
@@ -60,6 +60,7 @@ export class CommittedState {
     return () => this.#publishers.delete(own);
   }
 
+  /** Replaces the image by that of a snapshot, and restarts the checksums from it. */
   install(snapshot: LogSnapshot): void {
     let image = emptyImage;
     let last: MetadataRecord | undefined;

@@ -1,4 +1,7 @@
-/** On the metadata leader, logs the comparisons of logs and ends their timed waits. A new metadata leader begins each wait again. */
+/**
+ * Times the comparisons of logs, in which the replicas of a partition without a leader report their logs for an election. On the metadata
+ * leader, it logs which replicas are awaited, and submits the timeout. A new metadata leader begins each wait again.
+ */
 import {
   type Clock,
   type Logger,
@@ -79,6 +82,7 @@ export class ComparisonWaits {
     this.#checks.wake(comparisonCheckMs);
   }
 
+  /** Forgets the comparisons that have ended, starts the clock of those whose wait now has a limit, and times out the overdue ones. */
   #check(): void {
     const { platform, submit } = this.#options;
     const image = this.#options.image();

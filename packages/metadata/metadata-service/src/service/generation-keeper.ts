@@ -1,6 +1,6 @@
 /**
- * Begins the generation that the setting `cluster.generation` demands, when this node leads. The leader does so before
- * any other command. Otherwise it could assign session ids and revisions a second time.
+ * An operator who starts nodes from copies of their data raises `cluster.generation`. When this node leads, it begins that `Generation`
+ * before any other command. Otherwise it could assign session ids and revisions a second time.
  *
  * A restored node that joins a healthy cluster has lost nothing, because the others have every committed change. It
  * ignores the setting when it has proof of that. Without proof, such as when one of the two other nodes is down, it

@@ -23,8 +23,8 @@ export class Snapshots {
   #recordsSince = 0;
   #bytesSince = 0;
   /** The size of the latest snapshot. */
-  #bytes = 0;
-  #underWay: Promise<SnapshotTaken> | undefined;
+  #snapshotBytes = 0;
+  #currentWrite: Promise<SnapshotTaken> | undefined;
 
   constructor(options: SnapshotsOptions) {
     this.#options = options;
@@ -32,7 +32,7 @@ export class Snapshots {
 
   /** A snapshot was installed by the log. */
   installed({ pieces }: LogSnapshot): void {
-    this.#bytes = totalBytes(pieces);
+    this.#snapshotBytes = totalBytes(pieces);
   }
 
   /**
@@ -42,17 +42,18 @@ export class Snapshots {
   count(entries: readonly CommittedEntry[], records: number): void {
     this.#recordsSince += records;
     this.#bytesSince += totalBytes(entries.map((entry) => entry.bytes));
-    if (!this.#options.isRunning() || this.#underWay !== undefined || this.#bytesSince < this.#bytes) return;
+    if (!this.#options.isRunning() || this.#currentWrite !== undefined || this.#bytesSince < this.#snapshotBytes)
+      return;
     if (this.#recordsSince >= snapshotAfterRecords || this.#bytesSince >= this.#options.afterBytes) void this.take();
   }
 
   /** Writes a snapshot, or waits for the current one. Never rejects: a disk error is reported to the log's follower. */
   take(): Promise<SnapshotTaken> {
-    this.#underWay ??= this.#take().then((taken) => {
-      this.#underWay = undefined;
+    this.#currentWrite ??= this.#take().then((taken) => {
+      this.#currentWrite = undefined;
       return taken;
     });
-    return this.#underWay;
+    return this.#currentWrite;
   }
 
   async #take(): Promise<SnapshotTaken> {
@@ -62,26 +63,27 @@ export class Snapshots {
     this.#bytesSince = 0;
     const { image, position } = committed;
     const { term } = log.leadership();
-    if (this.#newest() >= position - 1) return { outcome: success, position: this.#newest() };
+    if (this.#snapshotIndex() >= position - 1) return { outcome: success, position: this.#snapshotIndex() };
     const { checksum } = committed.checksums.latest;
     const ending = hasCapability(image, 'metadataChecksums')
       ? [encodeRecord({ kind: 'checksumReached', checksum })]
       : [];
     const pieces = (await writeSnapshot(image, timers, () => !isRunning()))?.concat(ending);
     if (pieces !== undefined && (await log.saveSnapshot({ position, term, pieces }))) {
-      this.#bytes = totalBytes(pieces);
-      logger.info('metadata.snapshot', { position, bytes: this.#bytes });
-    } else if (this.#newest() < position - 1) return this.#failed('it could not be stored; see the log of this node');
-    return { outcome: success, position: this.#newest() };
+      this.#snapshotBytes = totalBytes(pieces);
+      logger.info('metadata.snapshot', { position, bytes: this.#snapshotBytes });
+    } else if (this.#snapshotIndex() < position - 1)
+      return this.#failed('it could not be stored; see the log of this node');
+    return { outcome: success, position: this.#snapshotIndex() };
   }
 
   #failed(why: string): SnapshotTaken {
     const message = `No snapshot of the metadata was written: ${why}.`;
-    return { outcome: outcome(ErrorCode.KAFKA_STORAGE_ERROR, message), position: this.#newest() };
+    return { outcome: outcome(ErrorCode.KAFKA_STORAGE_ERROR, message), position: this.#snapshotIndex() };
   }
 
   /** The last entry of the latest snapshot in the log. */
-  #newest(): number {
+  #snapshotIndex(): number {
     return this.#options.log.member?.status().snapshotIndex ?? 0;
   }
 }

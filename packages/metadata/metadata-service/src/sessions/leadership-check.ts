@@ -12,10 +12,10 @@ export class LeadershipCheck {
   readonly #log: Pick<ReplicatedLog, 'leadership' | 'caughtUp'>;
   readonly #timers: Timers;
   /** The last check and the pause after it. */
-  #underWay: Promise<unknown> = Promise.resolve();
+  #lastCheckAndPause: Promise<unknown> = Promise.resolve();
   /** Aborted from `end` until `begin`. */
   #ended = new AbortController();
-  #next: Promise<Term | undefined> | undefined;
+  #nextCheck: Promise<Term | undefined> | undefined;
 
   constructor(log: Pick<ReplicatedLog, 'leadership' | 'caughtUp'>, timers: Timers) {
     this.#log = log;
@@ -39,17 +39,20 @@ export class LeadershipCheck {
 
   /** Whether this node was the leader in this term at the time of the call and still is. */
   async confirm(term: Term): Promise<boolean> {
-    this.#next ??= this.#underWay.then(() => {
-      const requested = this.#ask();
-      this.#underWay = Promise.all([requested, wait(this.#timers, leadershipCheckPauseMs, this.#ended.signal)]);
-      this.#next = undefined;
+    this.#nextCheck ??= this.#lastCheckAndPause.then(() => {
+      const requested = this.#checkWithQuorum();
+      this.#lastCheckAndPause = Promise.all([
+        requested,
+        wait(this.#timers, leadershipCheckPauseMs, this.#ended.signal),
+      ]);
+      this.#nextCheck = undefined;
       return requested;
     });
-    return (await this.#next) === term;
+    return (await this.#nextCheck) === term;
   }
 
   /** The term that a quorum has confirmed. Undefined if the leadership changed during the check. */
-  async #ask(): Promise<Term | undefined> {
+  async #checkWithQuorum(): Promise<Term | undefined> {
     const term = this.leadingTerm;
     if (term === undefined || !(await this.#log.caughtUp())) return undefined;
     return this.leadingTerm === term ? term : undefined;

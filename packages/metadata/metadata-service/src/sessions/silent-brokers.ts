@@ -44,6 +44,10 @@ export class SilentBrokers {
     this.#returned.clear();
   }
 
+  /**
+   * Ends the silence of brokers that respond or have lost their session, and marks the newly silent ones. A broker that has just returned
+   * is not marked again for `brokerSilencePauseMs`.
+   */
   check({ brokers }: MetadataImage, { followers, tickMs, nowMs }: Contacts): SilenceChanges {
     const silenceMs = new Map(followers.map((one) => [one.id as number, one.ticksSinceContact * tickMs]));
     // The first node stands for its host. Otherwise one dead machine with most of the brokers would resemble a busy cluster.

@@ -1,6 +1,6 @@
 /**
- * Returns the complete state at one revision in parts. Images are immutable, so this one is kept until all parts were
- * returned.
+ * Serves a watch that is new or cannot resume from its revision: returns the complete watched state at one revision, in batches. Images are
+ * immutable, so this one is kept until all batches were returned.
  */
 import {
   type KeyEvent,

@@ -1,7 +1,9 @@
 /**
- * Responds to the bootstrap requests of other initial voters. INV-FOUND-1: the directory id of an initial voter is durable
- * here before the response confirms it, and each initial voter has at most one. INV-FOUND-2: a node that has lost these
- * ids confirms no other one (FAULT-27).
+ * Responds to the bootstrap requests of other initial voters, and remembers the id of each one's data directory. A voter that returns with
+ * an empty disk has forgotten its votes and entries (FAULT-27). Its new directory id is refused, so it cannot bootstrap again.
+ *
+ * INV-FOUND-1: the directory id of an initial voter is durable here before the response confirms it, and each initial voter has at most
+ * one. INV-FOUND-2: a node that has lost these ids confirms no other one.
  */
 
 import { type Logger, messageOf, RpcError, type RpcRegistration, SerialQueue } from '@ottla/base';
@@ -80,6 +82,7 @@ export class BootstrapResponder {
     return verdict;
   }
 
+  /** A refusal if the caller's initial voters differ from those in the settings or in the log of this node. */
   #otherInitialVoters({ founders: initialVoters }: MeetRequest): MeetResponse | undefined {
     const { id } = this.#options;
     const [theirs, ours] = [

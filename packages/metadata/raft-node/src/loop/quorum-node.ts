@@ -182,7 +182,7 @@ export class QuorumNode {
 
   /** Resolves when all entries that were acknowledged before the call are applied on this node. Never rejects. */
   read(): Promise<ReadResult> {
-    if (!this.#isRunning) return Promise.resolve({ kind: 'refused', reason: this.#whyNot() });
+    if (!this.#isRunning) return Promise.resolve({ kind: 'refused', reason: this.#refusalReason() });
     if (!this.#reads.hasRoom) return Promise.resolve({ kind: 'refused', reason: 'busy' });
     this.#ticker?.catchUp();
     const result = this.#node.read();
@@ -213,7 +213,7 @@ export class QuorumNode {
       const result = await this.#storage.saveSnapshot(snapshot, pieces);
       if (result === 'saved') {
         this.counts.snapshotsWritten += 1;
-        this.#trim(snapshot);
+        this.#deleteBeforeSnapshot(snapshot);
       }
       return result;
     } finally {
@@ -247,12 +247,12 @@ export class QuorumNode {
     return this.#phase === 'running';
   }
 
-  #whyNot(): 'failed' | 'stopped' {
+  #refusalReason(): 'failed' | 'stopped' {
     return this.#phase === 'failed' ? 'failed' : 'stopped';
   }
 
   #begin(propose: () => ProposeResult): ProposalBegun {
-    if (!this.#isRunning) return { kind: 'refused', reason: this.#whyNot() };
+    if (!this.#isRunning) return { kind: 'refused', reason: this.#refusalReason() };
     const result = propose();
     if (result.kind === 'refused') return result;
     const outcome = this.#proposals.add(result.index, result.term);
@@ -260,7 +260,7 @@ export class QuorumNode {
     return { kind: 'accepted', outcome };
   }
 
-  #trim(snapshot: Snapshot): void {
+  #deleteBeforeSnapshot(snapshot: Snapshot): void {
     if (!this.#isRunning) return;
     const first = this.#node.snapshotSaved(snapshot);
     if (first !== undefined) this.#storage.deleteEntriesBelow(first);

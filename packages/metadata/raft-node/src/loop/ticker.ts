@@ -70,7 +70,7 @@ export class Ticker {
     return this.#nowMs > this.#dueMs + this.#options.tickMs;
   }
 
-  /** Returns the pause until the next run. */
+  /** Runs the ticks that are due, and returns the pause until the next run. */
   #onTimer(): number {
     const { node, tick, tickMs } = this.#options;
     this.catchUp();
@@ -85,6 +85,7 @@ export class Ticker {
     return this.#dueMs === Infinity ? untilWoken : this.#dueMs - this.#nowMs;
   }
 
+  /** When the timer must fire next: at the tick that the node needs, or earlier to share a wake-up (see the header). */
   #nextDueMs(): number {
     const { node, tickMs } = this.#options;
     const pauseMs = this.#awaitedTicks * tickMs;

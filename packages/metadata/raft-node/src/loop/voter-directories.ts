@@ -39,24 +39,24 @@ const isCounted: Readonly<Record<Message['kind'], boolean>> = {
 export class VoterDirectories {
   readonly #options: VoterDirectoriesOptions;
   /** The directory from which each member has last sent a message. */
-  readonly #seen = new Map<NodeId, string>();
+  readonly #lastDirectories = new Map<NodeId, string>();
 
   constructor(id: NodeId, options: VoterDirectoriesOptions) {
     this.#options = options;
-    this.#seen.set(id, options.own);
+    this.#lastDirectories.set(id, options.own);
   }
 
   /** The directories that the next membership change may record. It does not replace those that the membership has already. */
   get recordable(): ReadonlyMap<NodeId, string> {
-    return this.#options.mayRecord() ? this.#seen : new Map();
+    return this.#options.mayRecord() ? this.#lastDirectories : new Map();
   }
 
-  /** Whether Raft may get this message. */
+  /** Whether Raft may get this message. It also notes the sender's directory if the membership has none for it yet. */
   accepts({ kind, from }: Message, directoryId: string | undefined, membership: Membership): boolean {
     const stored = membership.directories?.get(from);
     if (stored !== undefined) return stored === directoryId || !isCounted[kind];
-    if (directoryId && this.#seen.get(from) !== directoryId && membersOf(membership).includes(from))
-      this.#seen.set(from, directoryId);
+    if (directoryId && this.#lastDirectories.get(from) !== directoryId && membersOf(membership).includes(from))
+      this.#lastDirectories.set(from, directoryId);
     return true;
   }
 }

@@ -68,7 +68,7 @@ export async function inspectStore(store: KeyValueStore, crc32c: Crc32c): Promis
     brokenPieces: new Map(),
   };
   try {
-    for await (const [key, value] of store.entries()) take(reading, key, value);
+    for await (const [key, value] of store.entries()) readValue(reading, key, value);
   } catch (error) {
     if (!(error instanceof KeyValueStoreError) || error.code !== 'corrupt') throw error;
     reading.isEmpty = false;
@@ -79,16 +79,16 @@ export async function inspectStore(store: KeyValueStore, crc32c: Crc32c): Promis
   return evaluate(reading);
 }
 
-function take(reading: Reading, key: Uint8Array, value: Uint8Array): void {
+function readValue(reading: Reading, key: Uint8Array, value: Uint8Array): void {
   reading.isEmpty = false;
   const meaning = meaningOf(key);
   const opened = open(key, value, reading.crc32c);
   if (opened.kind === 'newer') reading.newer = opened.version;
-  else if (opened.kind === 'damaged' || !keep(reading, meaning, opened.fields)) noteBroken(reading, meaning);
+  else if (opened.kind === 'damaged' || !decodeInto(reading, meaning, opened.fields)) noteBroken(reading, meaning);
 }
 
 /** False if the fields are invalid. */
-function keep(reading: Reading, meaning: KeyMeaning, fields: Uint8Array): boolean {
+function decodeInto(reading: Reading, meaning: KeyMeaning, fields: Uint8Array): boolean {
   switch (meaning.kind) {
     case 'bootstrap':
       reading.bootstrap = decodeBootstrapRecord(fields);
@@ -105,7 +105,7 @@ function keep(reading: Reading, meaning: KeyMeaning, fields: Uint8Array): boolea
       return entry !== undefined;
     }
     case 'piece':
-      into(reading.pieces, meaning.slot, { offset: meaning.offset, bytes: fields.byteLength });
+      addToList(reading.pieces, meaning.slot, { offset: meaning.offset, bytes: fields.byteLength });
       return true;
     case 'unknown':
       return false;
@@ -114,7 +114,7 @@ function keep(reading: Reading, meaning: KeyMeaning, fields: Uint8Array): boolea
 
 /** Only pieces in the slot of the current snapshot matter. */
 function noteBroken(reading: Reading, meaning: KeyMeaning): void {
-  if (meaning.kind === 'piece') into(reading.brokenPieces, meaning.slot, meaning.offset);
+  if (meaning.kind === 'piece') addToList(reading.brokenPieces, meaning.slot, meaning.offset);
   else reading.damages.push(brokenPhrase(meaning));
 }
 
@@ -122,6 +122,7 @@ function brokenPhrase(meaning: KeyMeaning): string {
   return `${nameOf(meaning)} has a wrong checksum or is invalid`;
 }
 
+/** Checks the decoded values against each other: the store must have exactly the entries and the snapshot that its state lists. */
 function evaluate(reading: Reading): StoreFinding {
   const { damages, bootstrap, state } = reading;
   const isBroken = (name: string): boolean => damages.some((damage) => damage.startsWith(name));
@@ -177,7 +178,7 @@ function checkedSnapshot(reading: Reading, state: LogState, bootstrap: Bootstrap
   return snapshot;
 }
 
-function into<Value>(lists: Map<number, Value[]>, key: number, value: Value): void {
+function addToList<Value>(lists: Map<number, Value[]>, key: number, value: Value): void {
   const list = lists.get(key);
   if (list === undefined) lists.set(key, [value]);
   else list.push(value);

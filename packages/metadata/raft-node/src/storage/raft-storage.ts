@@ -1,6 +1,6 @@
 /**
  * Stores the persistent state of a Raft node in a key-value store: entries, hard state, and snapshots in pieces. Each
- * `Write` of raft-core is one job of the write queue. So it becomes durable as a whole, in the order of the numbers.
+ * `Write` of raft-core is one job of the write queue. So writes become durable atomically and in order.
  * `openRaftStorage` opens the store.
  */
 import { assert, type Crc32c, type KeyValueOperation, type KeyValueStore } from '@ottla/base';
@@ -30,7 +30,7 @@ export class RaftStorage {
   readonly #slots: SnapshotSlots;
   /** The state after all writes in the queue. */
   #state: LogState;
-  #newest: Snapshot;
+  #newestSnapshot: Snapshot;
   #reportFailure: (error: RaftStorageError) => void = nothing;
 
   constructor(options: RaftStorageOptions, whole: WholeStore) {
@@ -38,7 +38,7 @@ export class RaftStorage {
     this.#crc32c = options.crc32c;
     this.#queue = new WriteQueue({ ...options, failed: (error) => this.#reportFailure(error) });
     this.#state = whole.state;
-    this.#newest = whole.stored.snapshot;
+    this.#newestSnapshot = whole.stored.snapshot;
     this.#slots = new SnapshotSlots(Math.max(whole.state.slot, ...whole.pieces.keys(), ...whole.broken.keys()) + 1);
     const { slot } = whole.state;
     if (slot > 0) this.#slots.adopt(slot, whole.stored.snapshot, whole.pieces.get(slot) ?? []);
@@ -76,7 +76,7 @@ export class RaftStorage {
       bytes = 0;
     }
     assert(reachOf(slot) === snapshot.bytes, 'a snapshot has its announced length');
-    if (this.#newest.index >= snapshot.index) {
+    if (this.#newestSnapshot.index >= snapshot.index) {
       this.#delete([slot]);
       return 'overtaken';
     }
@@ -86,7 +86,7 @@ export class RaftStorage {
 
   /** Deletes the entries below `first`, except those that no stored snapshot contains (INV-STORE-2). */
   deleteEntriesBelow(first: LogIndex): void {
-    const end = Math.min(first, this.#state.last + 1, this.#newest.index + 1);
+    const end = Math.min(first, this.#state.last + 1, this.#newestSnapshot.index + 1);
     while (this.#state.first < end && this.#queue.isRunning) {
       const next = Math.min(end, this.#state.first + entriesPerDeletionMax) as LogIndex;
       const operations = entryDeletions(this.#state.first, next);
@@ -97,7 +97,7 @@ export class RaftStorage {
 
   /** Deletes all snapshots except the newest one and those with these indexes. */
   deleteSnapshotsBut(inUse: ReadonlySet<number>): void {
-    this.#delete(this.#slots.below(this.#newest.index, inUse));
+    this.#delete(this.#slots.below(this.#newestSnapshot.index, inUse));
   }
 
   /** Reads a part of a snapshot; undefined if it was deleted or is damaged. */
@@ -189,7 +189,7 @@ export class RaftStorage {
     const { number, snapshot } = slot;
     const value = seal(descriptionKey, encodeDescription({ slot: number, snapshot }), this.#crc32c);
     operations.push({ kind: 'put', key: descriptionKey, value });
-    this.#newest = snapshot;
+    this.#newestSnapshot = snapshot;
     this.#state = { ...this.#state, slot: number };
   }
 

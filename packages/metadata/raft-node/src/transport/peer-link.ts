@@ -51,7 +51,7 @@ export class PeerLink {
   #phase: 'waiting' | 'opening' | 'open' | 'closed' = 'waiting';
   #channel: RpcChannel | undefined;
   #stream: RpcStream<DeliverRequest> | undefined;
-  #isFull = false;
+  #isStreamFull = false;
   #queue: Queued[] = [];
   #queuedBytes = 0;
   #failures = 0;
@@ -96,10 +96,10 @@ export class PeerLink {
   }
 
   flush(): void {
-    while (this.#phase === 'open' && !this.#isFull && this.#queue.length > 0) {
+    while (this.#phase === 'open' && !this.#isStreamFull && this.#queue.length > 0) {
       assert(this.#stream !== undefined, 'an open link has a stream');
       const frame = this.#takeFrame();
-      this.#isFull = !this.#stream.write({ messages: frame.map(({ message }) => toWire(message)) });
+      this.#isStreamFull = !this.#stream.write({ messages: frame.map(({ message }) => toWire(message)) });
       this.#expectHeartbeat(this.#stream, frame);
     }
   }
@@ -140,7 +140,7 @@ export class PeerLink {
   #open(): void {
     const { connect, hello, details } = this.#options;
     this.#phase = 'opening';
-    this.#isFull = false;
+    this.#isStreamFull = false;
     this.#channel?.close();
     const channel = connect();
     this.#channel = channel;
@@ -148,7 +148,7 @@ export class PeerLink {
       message: (response) => this.#onResponse(stream, response),
       drained: () => {
         if (this.#stream !== stream) return;
-        this.#isFull = false;
+        this.#isStreamFull = false;
         this.flush();
       },
       ended: () => this.#onStreamFailure(stream, new RpcError('unavailable', 'the other node ended the stream'), true),
@@ -164,6 +164,7 @@ export class PeerLink {
     this.#heartbeatTimer ??= this.#waitForHeartbeat(stream, linkSilenceMsMax);
   }
 
+  /** Fails the stream if no heartbeat arrives in `ms`. Large frames and earlier silent streams extend the wait. */
   #waitForHeartbeat(stream: RpcStream<DeliverRequest>, ms: number): Timer {
     return this.#options.timers.after(ms, () => {
       const graceMs = this.#graceMs + (this.#isLate ? 0 : this.#extraWaitMs);
@@ -198,7 +199,7 @@ export class PeerLink {
     const graceMs = this.#graceMs;
     if (!this.#isLate) this.#silentStreams = 0;
     this.#stopWaiting();
-    if (!this.#isFull) return;
+    if (!this.#isStreamFull) return;
     this.#graceMs = graceMs;
     this.#heartbeatTimer = this.#waitForHeartbeat(stream, linkSilenceMsMax);
   }

@@ -1,6 +1,6 @@
 /**
- * The addresses at which another node may be reachable: the one in its label, and the one that it has announced. A
- * moved node announces its new address before the label can be changed. But an announced address may not be reachable
+ * The addresses at which another node may be reachable: the one in the membership (its label), and the one that it has announced.
+ * A moved node announces its new address before the label can be changed. But an announced address may not be reachable
  * from here, and then the label is right. So both are tried in turn until one works. The welcome message proves the
  * identity of the node.
  */

@@ -1,6 +1,7 @@
 /**
  * Sends Raft messages over the peer port. Each pair of members has two streams, one for each direction. A stream begins
- * with the cluster id and the ids of both nodes. It is refused if they are wrong (FAULT-33).
+ * with the cluster id and the ids of both nodes. That message is the hello, and its response the welcome. A stream with
+ * wrong ids is refused, so that nodes of two clusters never join each other (FAULT-33).
  */
 import {
   alignedTimers,
@@ -99,6 +100,7 @@ export class RpcPeerTransport implements PeerTransport {
     for (const link of touched) link.flush();
   }
 
+  /** Follows a new membership: closes the links to nodes that have moved, and after a while those to removed nodes. */
   retain(membership: Membership): void {
     this.#members = membersOf(membership);
     for (const [id, { link, route }] of this.#links) {
@@ -146,6 +148,7 @@ export class RpcPeerTransport implements PeerTransport {
     return link;
   }
 
+  /** Creates the outgoing stream to a node. Its failures feed the failure detector, and make the route try its other address. */
   #makeLink(to: NodeId, route: PeerRoute): PeerLink {
     const { platform, clusterId, id } = this.#options;
     let hasAnnouncedStop = false;
@@ -194,6 +197,7 @@ export class RpcPeerTransport implements PeerTransport {
     });
   }
 
+  /** Serves an incoming stream. Its first request must be a valid hello, and the later ones carry Raft messages. */
   #takeStream(stream: RpcStream<DeliverResponse>, call: RpcCallInfo): RpcStreamHandler<DeliverRequest> {
     let hello: RaftHello | undefined;
     let isRefused = false;

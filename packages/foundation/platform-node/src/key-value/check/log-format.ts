@@ -46,6 +46,7 @@ interface Fragment {
   readonly next: number;
 }
 
+/** Joins the fragments into records, up to the first unreadable one. That is damage, unless it is an interrupted last write. */
 export function readLogFormat(file: Uint8Array, isLater: IsLater): LogContent {
   const records: LogRecord[] = [];
   let parts: Uint8Array[] = [];

@@ -38,6 +38,7 @@ interface Piece {
 
 const noText = new Uint8Array(0);
 
+/** Splits a reply into pieces of about `forwardFrameBytesMax`: first the JSON text, then the byte strings, which are never split. */
 function cut(text: Uint8Array, parts: readonly Uint8Array[]): readonly Piece[] {
   const total = parts.reduce((sum, { byteLength }) => sum + byteLength, text.byteLength);
   if (total <= forwardFrameBytesMax) return [{ text, parts, bytes: total }];
