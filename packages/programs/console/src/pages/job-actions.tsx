@@ -118,7 +118,6 @@ export function SendSignal({
   return (
     <Action
       label="Send signal"
-      about={`job ${id}`}
       needs={[['write', 'topic', `${queue.topic}.steps`]]}
       variant="quiet"
       title={`Send a signal to job ${id}`}
