@@ -59,6 +59,7 @@ export async function startWorker(options: WorkerOptions = {}): Promise<Worker> 
   return { url: server.url, close };
 }
 
+/** Joins the group, and joins again after each lost session, until `signal` aborts. Throws only if the first join is refused. */
 async function stayMember(
   parts: Omit<MemberParts, 'session'>,
   signal: AbortSignal,

@@ -88,6 +88,7 @@ interface Options {
   readonly hasExtensions: boolean;
 }
 
+/** The schemas and the writer that are derived once from each schema of change events. */
 interface Shape {
   readonly data: Schema;
   /** The whole event, with `data` as bytes. */

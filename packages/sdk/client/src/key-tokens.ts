@@ -1,4 +1,4 @@
-/** Requests tokens for live pages from the HTTP port of a node, with the TLS options and the login of the client. */
+/** Requests the tokens with which a web page follows a key (`followKey`). It uses a node's HTTP port, with the client's TLS and login. */
 import { ErrorCode, messageOf, RpcError, retry } from '@ottla/base';
 import {
   type ClientOptions,
@@ -61,7 +61,7 @@ export class KeyTokens {
   readonly #firstResponse: FirstResponse;
   readonly #tls: ClientOptions<Duration>['tls'];
   /** The index of the address that has responded last. */
-  #current = 0;
+  #lastGoodIndex = 0;
 
   constructor(resources: Resources, tls: ClientOptions<Duration>['tls']) {
     this.#resources = resources;
@@ -69,14 +69,14 @@ export class KeyTokens {
     this.#tls = tls;
   }
 
-  /** Nodes store nothing for a token, so a request can always be repeated. */
+  /** Tries the HTTP addresses in turn, starting with the last that worked. Nodes store nothing for a token, so retries are safe. */
   async issue(topic: string, options: KeyTokenOptions): Promise<KeyToken> {
     const { platform, settings, parts } = this.#resources;
     textArgument('topic', topic);
     checkCallOptions(platform.logger, options, optionNames);
     const body = bodyOf(options);
     const urls = this.#resources.httpUrls();
-    const first = this.#current;
+    const first = this.#lastGoodIndex;
     const attemptsMax = urls.length * tokenRoundsMax;
     const shouldRetry = (error: unknown, attempt: number): boolean =>
       attempt < attemptsMax && error instanceof OttlaClientError && error.retriable;
@@ -90,7 +90,7 @@ export class KeyTokens {
       const responseMsMax = attempt === attemptsMax ? Infinity : tokenFirstResponseMsMax * attempt;
       const timeoutMs = Math.min(settings.requestTimeoutMs, responseMsMax);
       const token = await this.#request(new URL(urls[index] as string), { topic, body, timeoutMs });
-      this.#current = index;
+      this.#lastGoodIndex = index;
       return token;
     });
   }

@@ -71,6 +71,7 @@ export async function connect(options: ConnectOptions<ByteSize> = {}): Promise<C
   }
 }
 
+/** Resolves the addresses, TLS and login. Options win over environment variables, and those over the profile. */
 async function connectionOf(options: ConnectOptions<ByteSize>): Promise<NewClientOptions<ByteSize>> {
   const env = objectArgument('env', options.env ?? process.env, 'an object such as process.env');
   const variables = profileInEnvironment(env);

@@ -85,7 +85,7 @@ export class LastRecords {
     this.#isPolling = false;
   }
 
-  /** Returns whether the search has ended. */
+  /** Once a range is read, resolves the search, or continues in the range before it, eight times as large. Returns whether it has ended. */
   #advance(search: Search): boolean {
     const { range, missing, fromOffset, toOffset } = search;
     search.found = search.found.slice(-missing);

@@ -1,11 +1,14 @@
-/** The side of a consumer that a transactional producer uses. */
+/** Lets a transactional producer commit a consumer's offsets (`sendOffsets`), and rewind the consumer after an abort. */
 import { detach, InvalidStateError, integerArgument, type TransactionalReader } from '@ottla/client-core';
 import type { ConsumerParts } from './consumer-parts.ts';
 import type { ConsumerGroup } from './groups/consumer-group.ts';
 
 type Parts = Pick<ConsumerParts<unknown, unknown>, 'connection' | 'assignment' | 'settings' | 'runs' | 'changed'>;
 
-/** Throws an `InvalidStateError` if the consumer commits by itself. */
+/**
+ * Its `positions` throws whenever the offsets might not match exactly the records that the transaction has processed.
+ * Throws an `InvalidStateError` if the consumer commits automatically.
+ */
 export function transactionalReader(
   { connection, assignment, settings, runs, changed }: Parts,
   group: ConsumerGroup,

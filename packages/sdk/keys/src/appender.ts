@@ -1,4 +1,7 @@
-/** Sends conditional appends. Those of one turn for one partition share a request, and each is repeated by itself. */
+/**
+ * Sends conditional appends: writes that succeed only if the key is at the expected position (the offset of its last record).
+ * Appends for one partition in the same turn of the event loop share a request, but each is retried separately.
+ */
 import { nextTurn, randomHex } from '@ottla/base';
 import {
   asClientError,
@@ -63,6 +66,11 @@ export class Appender {
     this.#idPrefix = randomHex(link.connection.platform.randomness).slice(0, 16);
   }
 
+  /**
+   * Sends the append until it is stored, conflicts or times out. All attempts have the same id, so that the broker detects a repeat.
+   * Each attempt first checks that the expected position belongs to the topic's current `life`, which changes if it is restored or
+   * recreated.
+   */
   async append(append: EncodedAppend, enlistment?: Enlistment): Promise<Appended> {
     const link = this.#link;
     const { partition, key, records, options } = append;

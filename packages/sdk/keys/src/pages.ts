@@ -13,7 +13,7 @@ export interface Page {
   readonly records: readonly KeyedRecord[];
 }
 
-/** `held` is called if the history ends before a record of an undecided transaction. */
+/** Yields a key's stored records page by page. `held` is called if the history ends before a record of an undecided transaction. */
 export async function* historyPages(
   reader: KeyReader,
   key: Uint8Array,
@@ -46,6 +46,7 @@ export async function* historyPages(
   }
 }
 
+/** Yields pages until the signal aborts or the client closes. After the first page, a timeout is only logged, and the read is repeated. */
 export async function* followedPages(reader: KeyReader, key: Uint8Array, options: FollowOptions): AsyncGenerator<Page> {
   const { connection, name: topic } = reader.link;
   const follower = new Follower(reader, key, options);
@@ -101,6 +102,7 @@ class Follower {
     return { partition, lifeId: page.life.id, records: page.records };
   }
 
+  /** Finds the key's partition, at most once per interval. Throws if the key has moved to another one after a position was known. */
   async #locate(): Promise<number> {
     const { connection, name } = this.#reader.link;
     const nowMs = connection.platform.clock.monotonicMs();

@@ -1,4 +1,7 @@
-/** Hides the secrets of a config in responses, and puts them back when a client returns the masks. */
+/**
+ * Replaces the secrets of a config by `********` in responses, and restores them when a client sends that config back. Depending on its
+ * setting, a value is secret as a whole, in its URL path, or only in embedded passwords; `patternOf` decides.
+ */
 import { type ConfigProblem, type Plugin, type RawConfig, type Setting, settingOfKey } from '@ottla/connect';
 import { scrubbedPathCharsMin } from '../limits.ts';
 import { common } from './common-settings.ts';
@@ -7,8 +10,9 @@ import { reference } from './secrets.ts';
 
 export const mask = '********';
 
+/** The name of a secret parameter with its `=`, such as `sslpassword=`. */
 const parameter = String.raw`[\w.-]{0,40}(?:passw(?:or)?d|passphrase|pwd|secret|token|api[_-]?key)=`;
-/** The password of a URL's user, and parameters such as `password=…`. A value ends at the kind of separator that precedes its name. */
+/** Matches the secrets inside a value. In order: `://user:SECRET@`, `?password=SECRET&`, `;password=SECRET;` and ` password=SECRET `. */
 const embedded = new RegExp(
   [
     String.raw`(?<=:\/\/[^\s:/]{0,256}:)[^\s/]{1,1000}(?=@)`,
@@ -18,7 +22,7 @@ const embedded = new RegExp(
   ].join('|'),
   'gi',
 );
-/** Also everything behind the host of a URL, or behind a reference that stands for the host. */
+/** Like `embedded`, and also everything after the host of a URL. A reference such as `${env:HOST}` may stand for the host. */
 const embeddedOrPath = new RegExp(
   String.raw`(?<=^(?:\w{1,20}:\/\/|\$\{[^}]{0,1000}\})[^/?]{0,1000}[/?])[^]+|${embedded.source}`,
   'gi',
@@ -27,7 +31,7 @@ const wholeValue = /[^]+/g;
 /** Guesses from its name whether a setting is secret, if no plug-in of this worker declares it. */
 const secretName = /pass(word|phrase|wd)|secret|token|credential|user\.info|jaas|authorization/i;
 
-/** The texts that messages must not quote from the value of a key. */
+/** The secrets in the value of `key`, so that they can be removed from logs and error messages. */
 export function secretsIn(raw: RawConfig, key: string, plugins: PluginTable): string[] {
   const text = raw[key] ?? '';
   const pattern = patternOf(raw, key, plugins);
@@ -35,23 +39,27 @@ export function secretsIn(raw: RawConfig, key: string, plugins: PluginTable): st
   const found = [
     ...(pattern === wholeValue ? [text] : []),
     ...parts,
-    ...(pattern === embeddedOrPath ? keysIn(text) : []),
+    ...(pattern === embeddedOrPath ? secretPartsOfUrl(text) : []),
   ];
   return found.filter(isLiteral);
 }
 
 /** The parts of a secret URL that a server may quote: its path, and segments with a digit. Plain words may be topic names, so they stay. */
-function keysIn(url: string): string[] {
+function secretPartsOfUrl(url: string): string[] {
   const path = url.replace(/^\w+:\/\/[^/?]*/, '');
   const keys = path.split(/[/?&=]/).filter((part) => /\d/.test(part));
   return [path, ...keys].filter(({ length }) => length >= scrubbedPathCharsMin);
 }
 
+/** The config with a mask in place of each literal secret. */
 export function masked(raw: RawConfig, plugins: PluginTable): RawConfig {
   return Object.fromEntries(Object.entries(raw).map(([key, text]) => [key, hide(text, patternOf(raw, key, plugins))]));
 }
 
-/** Replaces masks with the stored secrets, but only where they would be masked again, so that a client cannot make one visible. */
+/**
+ * Replaces each mask in `given` with the stored secret of the same key and parameter name. Reports a problem if there is none, or if the
+ * result would not be masked in the same way again. Otherwise a client could reveal a secret by editing the text around its mask.
+ */
 export function unmasked(
   given: RawConfig,
   stored: RawConfig,
@@ -85,12 +93,13 @@ function parameterBefore(text: string, index: number): string {
   return /[\w.-]+=$/.exec(text.slice(Math.max(0, index - 60), index))?.[0] ?? '';
 }
 
+/** Whether the text has something to hide. A reference such as `${env:PASSWORD}` only names a secret, so it stays visible. */
 function isLiteral(text: string): boolean {
   const literal = text.replace(reference, '');
   return literal !== '' && !isPlainAddress(literal);
 }
 
-/** MongoDB's connection string is masked whole, but only if it has a password, or properties that may hold a token. */
+/** Whether this is a MongoDB connection string without a password or properties (which may hold a token). It needs no mask. */
 function isPlainAddress(text: string): boolean {
   const rest = /^mongodb(?:\+srv)?:\/\/(.*)$/.exec(text)?.[1];
   return rest !== undefined && !/^[^:]*:.+@|(password|properties)=[^&]/i.test(rest);
@@ -104,6 +113,7 @@ function patternOf(raw: RawConfig, key: string, plugins: PluginTable): RegExp {
   return setting?.secretPath === true ? embeddedOrPath : embedded;
 }
 
+/** Finds the declaration of a key in its converter, transform, predicate or connector, or among the common settings. */
 function declarationOf(raw: RawConfig, key: string, plugins: PluginTable): Setting | undefined {
   const settingOf = (name: string | undefined, kinds: Plugin['kind'][], own: string): Setting | undefined =>
     settingOfKey(plugins.find(name ?? '', kinds)?.plugin.settings ?? {}, own);

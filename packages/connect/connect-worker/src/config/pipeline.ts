@@ -60,7 +60,7 @@ export function pipelineOf(raw: RawConfig, scope: ConfigScope): Pipeline {
   throw new ConnectConfigError(problems.map(({ message }) => message).join('\n'));
 }
 
-/** There is a pipeline if there are no problems. No problem contains a secret. */
+/** Resolves the secrets and parses the config. Returns the pipeline, or else all problems, with the secrets removed from their messages. */
 export function planPipeline(
   given: RawConfig,
   scope: ConfigScope,

@@ -55,7 +55,7 @@ export class Scrubber {
   }
 }
 
-/** Files are read at each call, so a restart of a task takes up a changed secret. */
+/** Replaces each reference by its value, and adds that to `scrubber`. Files are read at each call, so a restart picks up a new secret. */
 export function resolveSecrets(
   raw: RawConfig,
   scope: SecretScope,

@@ -76,7 +76,10 @@ export class Connectors {
     return { raw, isChanged, pipeline: masks.length > 0 ? undefined : pipeline, problems: [...masks, ...problems] };
   }
 
-  /** `configOf` gets the stored connector, and may refuse. An equal config restarts nothing. */
+  /**
+   * Creates or updates a connector: validates its config, encrypts the literal secrets, and stores both. A changed config gets a new
+   * `generation`, which restarts the tasks. `configOf` makes the config from the stored connector, and may throw to reject the request.
+   */
   async put(
     name: string,
     configOf: (stored: StoredConnector | undefined) => RawConfig,

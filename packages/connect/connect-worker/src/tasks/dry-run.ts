@@ -34,7 +34,7 @@ const subjects: Partial<Record<Stage, string>> = {
   TASK_PUT: 'The sink cannot write',
 };
 
-/** `earlier` has the findings of the other checks. After an error in those, the records would only fail for the same reason. */
+/** Runs the dry run of a sink. It is skipped if the `earlier` checks found an error, because the records would fail for the same reason. */
 export async function tryRecords(
   runtime: Runtime,
   pipeline: Pipeline,
@@ -60,6 +60,9 @@ export async function tryRecords(
   }
 }
 
+/**
+ * Tries sample records. A failure is an error if the sink would stop at that record, and a warning if it would skip it or start after it.
+ */
 async function findingsOf(run: TaskRun, plugin: SinkConnector): Promise<Finding[]> {
   const { runtime, pipeline } = run.spec;
   const stages = await Stages.create(run);

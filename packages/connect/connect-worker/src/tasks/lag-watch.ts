@@ -46,7 +46,10 @@ export class LagWatch {
     }
   }
 
-  /** Call it often. It asks for the lag only if the task is busy, or has warned. */
+  /**
+   * Warns once the lag has grown at `growingLagsMin` checks in a row while the task was busy. The warning ends when the lag falls below its
+   * value at that time. Call it often; it acts once per `lagCheckMs`.
+   */
   async check(): Promise<void> {
     const nowMs = this.#context.clock.monotonicMs();
     if (nowMs - this.#checkedMs < lagCheckMs) return;

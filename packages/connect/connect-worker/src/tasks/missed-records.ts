@@ -1,4 +1,7 @@
-/** Records that were deleted before a sink had read them. The loss is kept in the metadata of the group's offset, so that its warning outlives the task. */
+/**
+ * Tracks records that were deleted before a sink had read them: by retention, or tombstones by compaction. The loss is stored in the
+ * metadata of the group's committed offset, so that its warning survives a restart of the task.
+ */
 import { counted } from '@ottla/base';
 import type { TopicPartition } from '@ottla/connect';
 import { missedWarningMs } from '../limits.ts';
@@ -7,15 +10,16 @@ import { missedWarningMs } from '../limits.ts';
 export interface ReadHistory {
   /** The offset after the last record that the sink was given. Up to the committed offset, only markers or skipped records follow. */
   readonly putOffset: number;
-  /** The number of deleted offsets, the offset behind the last of them, and when that was noticed. */
+  /** How many offsets were deleted unread, in total. */
   readonly missedCount: number;
+  /** Where the latest such gap ends (exclusive), and when it was noticed. */
   readonly missedEndOffset: number;
   readonly missedAtMs: number;
-  /** The removal of a tombstone below this offset is harmless, or is reported already. */
+  /** Removed tombstones below this offset need no new warning: they were judged harmless, or were already reported. */
   readonly tombstonesEnd: number;
   /** When the removal of an unread tombstone was noticed, or 0. */
   readonly tombstonesMissedAtMs: number;
-  /** When the sink began to read the partition, and the end of the log at that time. Commits have them until it has read that far. */
+  /** When the sink first read the partition, and the log's end offset then. Both are stored only until the sink reaches that offset. */
   readonly firstReadAtMs: number;
   readonly firstReadEnd: number;
 }
@@ -38,6 +42,7 @@ export function historyOf(metadata = ''): ReadHistory {
   };
 }
 
+/** The inverse of `historyOf`, for example `put=10 missed=3,8,1700000000000`. Parts that are not needed are left out. */
 export function metadataOf(history: ReadHistory): string {
   const { putOffset, missedCount, missedEndOffset, missedAtMs, tombstonesEnd, tombstonesMissedAtMs } = history;
   const parts = [`put=${putOffset}`];
@@ -49,14 +54,15 @@ export function metadataOf(history: ReadHistory): string {
 }
 
 /**
- * How far a sink that resumes at `offset` has read. One that stores offsets resumes behind its last record, for example at 10, while the group has
- * committed 11, behind a transaction's marker. If the log then begins at 11, nothing is lost.
+ * The offset below which a sink that resumes at `offset` has nothing left to read. Example: a sink with its own offsets resumes at 10,
+ * after its last record. Offset 10 is a transaction marker, so the group has committed 11. The result is 11: a log that starts there lost
+ * nothing.
  */
 export function readEndOf({ putOffset }: ReadHistory, offset: number, committedOffset: number): number {
   return offset >= putOffset ? Math.max(offset, committedOffset) : offset;
 }
 
-/** The history after the consumer has skipped from `offset` to `continuesAt`. */
+/** Adds a gap to the history: the consumer has skipped from `offset` to `continuesAt`. Offsets already read or counted are left out. */
 export function withGap(
   history: ReadHistory,
   { offset, continuesAt }: { readonly offset: number; readonly continuesAt: number },
@@ -69,8 +75,8 @@ export function withGap(
 }
 
 /**
- * The history after compaction has removed unread tombstones below `removedEnd`. The values of a key are removed `retentionMs` before its
- * tombstone. So a sink that began to read within that time has none of those values, and needs none of those tombstones.
+ * Records that compaction has removed unread tombstones below `removedEnd`. That is a loss only if the sink may hold values of their keys.
+ * Those values were removed at least `retentionMs` earlier, so a sink that began to read more recently has never seen them.
  */
 export function withRemovedTombstones(
   history: ReadHistory,

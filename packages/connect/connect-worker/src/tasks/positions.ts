@@ -1,4 +1,7 @@
-/** The positions of a source: a compacted topic of its own, so that no other connector's transaction delays reading them. */
+/**
+ * Stores a source's positions: how far it has read the other system, which Kafka Connect calls source offsets. Each source has its own
+ * compacted topic for them, so that no other connector's transaction delays reading them.
+ */
 import { OttlaClientError } from '@ottla/client-core';
 import { createPluginContext, type JsonObject, type SourcePosition, sourcePartitionKey } from '@ottla/connect';
 import { Consumer } from '@ottla/consumer';

@@ -4,7 +4,7 @@
  *
  * requested → done | refused
  *
- * `done` means that the table is emptied. The task that has filled a partition in again puts the id into `rebuilds/NAME/TOPIC/PARTITION`.
+ * `done` means that the table is emptied. A task that has rewritten a partition's rows puts the id into `rebuilds/NAME/TOPIC/PARTITION`.
  * The offsets of the group cannot tell that: they may have passed the copy before the table was emptied.
  */
 import { messageOf } from '@ottla/base';
@@ -34,7 +34,7 @@ export interface RebuildRequest extends CopyStart {
   readonly notes: readonly string[];
 }
 
-/** Call it before the sink starts. */
+/** Performs the pending requests (in task 0 only), and restarts the task when a request changes later. Call it before the sink starts. */
 export async function serveRebuilds(run: TaskRun, connector: SinkConnector, stages: Stages): Promise<Refills> {
   const { runtime, pipeline, task } = run.spec;
   const revisions = new Map<string, number>();
@@ -131,6 +131,7 @@ async function requestsOf({ spec: { runtime, pipeline } }: TaskRun): Promise<Map
   return new Map([...keys].filter(([name]) => !name.includes('/')));
 }
 
+/** Has the connector rebuild the table, unless the topic was replaced (it has another `lifeId`) or has lost the requested records. */
 async function rebuild(
   run: TaskRun,
   connector: SinkConnector,

@@ -14,7 +14,7 @@ export interface TaskStatus {
   readonly failedTopic?: string | undefined;
   /** The topics whose records wait, each with its warning. */
   readonly waiting?: readonly { readonly topic: string; readonly message: string }[] | undefined;
-  /** What the task cannot carry. */
+  /** The task's current warnings, for example about data that it cannot transfer. */
   readonly warnings?: readonly string[] | undefined;
 }
 
@@ -59,6 +59,7 @@ export class Supervisor {
     this.#runtime.metrics.tasks.delete(this);
   }
 
+  /** Runs the task until it is done or stopped, with a growing pause after each failure. Returns the trace of a fatal failure, if any. */
   async #supervise(): Promise<string | undefined> {
     const { connector } = this;
     const { config, task } = this.#options;

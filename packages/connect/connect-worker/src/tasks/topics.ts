@@ -53,6 +53,7 @@ export async function offsetScopeOf({ admin, group }: Runtime, pipeline: Pipelin
   };
 }
 
+/** The topic's life, or incarnation. A topic that is deleted and created again has another one, so its old offsets do not apply. */
 export async function lifeOf(admin: Admin, topic: string): Promise<TopicLife> {
   return (await describeTopic(admin, topic)).life;
 }

@@ -35,6 +35,7 @@ export class FileSourceTask implements SourceTask {
     this.#offset = context.position(this.#partition);
   }
 
+  /** Reads the next records of the open file. At the end of a rotated file it closes that, so that the next poll opens its successor. */
   async poll(): Promise<SourceBatch> {
     const { file: path, follow } = this.#config;
     // With `copytruncate`, the open file is emptied, and its unread end is in the copy.

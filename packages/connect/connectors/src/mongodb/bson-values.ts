@@ -13,7 +13,7 @@ const timeUnitsMs = new Map<string | undefined, number>([
   ['io.debezium.time.Date', dayMs],
 ]);
 
-/** Other values are data. Their names are never operators or wrappers, even if they begin with `$`. */
+/** Converts a value of Connect to BSON, guided by its schema. Names are never operators or wrappers, even if they begin with `$`. */
 export function bsonOfData(driver: Driver, schema: Schema | undefined, value: unknown): unknown {
   if (value === null || value === undefined) return null;
   if (typeof value === 'string')
@@ -56,7 +56,7 @@ function dateOf(timeMs: number): Date {
   return date;
 }
 
-/** Reads the strict, the relaxed and the canonical mode. Throws a `SyntaxError` for text that is not JSON. */
+/** Parses Extended JSON in its strict, relaxed or canonical mode. Throws a `SyntaxError` for text that is not JSON. */
 export function bsonOfText(driver: Driver, text: string): unknown {
   const tokens =
     /\s*("[^"\\]*(?:\\.[^"\\]*)*"|[{}[\]:,]|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?|true|false|null|NaN|-?Infinity|$)/y;

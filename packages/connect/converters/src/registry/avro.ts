@@ -68,6 +68,7 @@ function typeOf(schema: Schema, records: Records): Written {
   return { json: defaultOf(schema) === undefined ? ['null', json] : [json, 'null'], convert };
 }
 
+/** The Avro type of a schema without its optionality, and the function that converts its values. */
 function presentType(schema: Schema, records: Records): Written {
   const { type, name, version, doc, parameters } = schema;
   const annotations = {

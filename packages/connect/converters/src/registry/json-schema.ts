@@ -81,7 +81,10 @@ export function fromJsonSchema(document: unknown): Incoming {
   return { schema, convert: readerOf(schema, jsonOptions(false)) };
 }
 
-/** `outer` begins with the document, and has the targets of the references that lead to the node. */
+/**
+ * Maps a JSON Schema node to Connect's schema; throws `Unmappable` for recursion, `allOf` and unions other than with null.
+ * `outer` begins with the document, followed by the targets of the references that lead to the node.
+ */
 function schemaOf(node: unknown, outer: readonly unknown[]): Schema {
   if (!isStruct(node) || 'allOf' in node) throw new Unmappable();
   const { $ref: reference, oneOf, anyOf, type } = node;

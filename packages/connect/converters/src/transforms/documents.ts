@@ -73,7 +73,7 @@ function typedNumber(digits: string | undefined): Typed | undefined {
   return [optional((Number(digits) | 0) === Number(digits) ? 'int32' : 'int64'), narrowed(BigInt(digits))];
 }
 
-/** The forms of the strict, the relaxed and the canonical mode. */
+/** The schema and value of an Extended JSON wrapper such as `{"$oid": …}`, in any mode; undefined for an ordinary document. */
 function typedWrapper(json: Struct): Typed | undefined {
   const [[key, inner] = ['', null]] = Object.entries(json);
   const member = (name: string): unknown => (isStruct(inner) ? inner[name] : undefined);

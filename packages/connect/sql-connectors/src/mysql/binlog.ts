@@ -1,4 +1,4 @@
-/** The committed entries of a binary log from a position on, on a connection of their own. */
+/** Streams the entries of committed transactions from the binlog, on a separate connection that acts as a replica. */
 
 import { ConnectConfigError, type PluginContext } from '@ottla/connect';
 import { codeOf, type TableName } from '../database.ts';

@@ -1,4 +1,6 @@
-/** Follows the catalog of MySQL or MariaDB. The log has each migration, so only the tables that its statements name are read. */
+/**
+ * Tracks changes to the table definitions of MySQL or MariaDB. The binlog has each migration, so only the tables it names are read again.
+ */
 import type { TableName } from '../database.ts';
 import type { Catalog, Review, Watched } from '../source/change-log.ts';
 import type { Filter } from '../source/filter.ts';

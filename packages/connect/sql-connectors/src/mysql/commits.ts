@@ -44,6 +44,7 @@ export class Commits {
     return [];
   }
 
+  /** Releases the held transaction without its rolled-back rows, or asks for a second reading if it was too large to hold. */
   #end(boundary: BinlogEntry): Committed[] {
     // A crash of the server can leave the rows of a transaction in the log without its end.
     const isEnded = boundary.kind === 'boundary' && boundary.isEnd === true;

@@ -24,13 +24,13 @@ import { baseOf, columnType, sqlTypeOfField } from './types.ts';
 
 export const systemDatabases: readonly string[] = ['mysql', 'sys', 'information_schema', 'performance_schema'];
 /** The server drops a reader that takes nothing for `net_write_timeout`, which back-pressure would cause. */
-const patientSession = 'net_write_timeout = 31536000';
+const longWriteTimeout = 'net_write_timeout = 31536000';
 /** The server drops a connection that is idle for `wait_timeout`. */
 export const patientWait = 'wait_timeout = 2147483';
 
 const nameCharsMax = 64;
 const sessionSettings = `set time_zone = '+00:00', sql_mode = 'STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO,NO_ENGINE_SUBSTITUTION',
-  autocommit = 1, ${patientSession}, ${patientWait}`;
+  autocommit = 1, ${longWriteTimeout}, ${patientWait}`;
 const columnsQuery = `select column_name, column_type, is_nullable, coalesce(generation_expression, '')
   from information_schema.columns where table_schema = ? and table_name = ? order by ordinal_position`;
 export const tableKinds: readonly Raw[] = ['BASE TABLE', 'SYSTEM VERSIONED'];
@@ -65,13 +65,13 @@ export class MySql implements Database {
   product = '';
   readonly #connection: Connection;
   readonly #context: PluginContext;
-  readonly #waiting = new Set<(error: Error) => void>();
+  readonly #failureListeners = new Set<(error: Error) => void>();
   #failure: Error | undefined;
   /** By table, its columns and their types at the last `describe`. */
   readonly #columnTypes = new Map<string, string>();
-  /** Grows when those change. */
+  /** Grows when a table's columns or their types change. See `#versioned`. */
   #catalogVersion = 0;
-  #transactionLists = 0;
+  #lastListNonce = 0;
 
   private constructor(connection: Connection, from: Pick<MySql, 'address' | 'modes'>, context: PluginContext) {
     this.address = from.address;
@@ -130,9 +130,9 @@ export class MySql implements Database {
   query(text: string, values?: readonly Raw[]): Promise<Raw[][]> {
     return new Promise((resolve, reject) => {
       if (this.#failure !== undefined) throw this.#failure;
-      this.#waiting.add(reject);
+      this.#failureListeners.add(reject);
       const done = (error: Error | null, rows: unknown): void => {
-        this.#waiting.delete(reject);
+        this.#failureListeners.delete(reject);
         if (error === null) resolve(Array.isArray(rows) ? (rows as Raw[][]) : []);
         else reject(error);
       };
@@ -153,12 +153,12 @@ export class MySql implements Database {
     if (this.#failure !== undefined) throw this.#failure;
     const inbox = new Inbox<Raw[]>(this.flow, this.#context.timers, rowsMax);
     const fail = (error: Error): void => inbox.fail(error);
-    this.#waiting.add(fail);
+    this.#failureListeners.add(fail);
     const query = this.#connection.execute({ sql: this.#versioned(text), rowsAsArray: true }, values as Raw[]);
     query.on('result', (row: unknown) => inbox.push(row as Raw[], 1, bytesOf(row as Raw[])));
     query.on('error', fail);
     query.on('end', () => {
-      this.#waiting.delete(fail);
+      this.#failureListeners.delete(fail);
       inbox.end();
     });
     return inbox;
@@ -180,7 +180,7 @@ export class MySql implements Database {
 
   /** Sends a command whose response has no end. `receive` gets each packet behind its first byte, in memory that is reused. */
   stream(request: Buffer, receive: (packet: Buffer) => void, fail: (error: unknown) => void): void {
-    this.#waiting.add(fail);
+    this.#failureListeners.add(fail);
     const connection = this.#connection as unknown as Inner;
     const buffer = Buffer.concat([Buffer.alloc(4), request]);
     const writeHeader = (sequence: number): number => buffer.writeUInt32LE(request.length + sequence * 2 ** 24);
@@ -281,7 +281,7 @@ export class MySql implements Database {
   }
 
   openTransactions(): Promise<OpenTransactions | undefined> {
-    return openTransactionsOf(this, ++this.#transactionLists);
+    return openTransactionsOf(this, ++this.#lastListNonce);
   }
 
   async localZone(): Promise<string | undefined> {
@@ -303,8 +303,8 @@ export class MySql implements Database {
   /** The driver does not report a lost connection to a streaming query. */
   #fail(error: Error): void {
     this.#failure ??= error;
-    for (const reject of this.#waiting) reject(this.#failure);
-    this.#waiting.clear();
+    for (const reject of this.#failureListeners) reject(this.#failure);
+    this.#failureListeners.clear();
   }
 
   readonly #abort = (): void => void this.close();

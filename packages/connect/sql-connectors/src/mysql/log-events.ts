@@ -163,6 +163,7 @@ export class LogEvents {
     }
   }
 
+  /** Decodes an event of inserted, updated or deleted rows. Returns nothing for other events. */
   #rowsOf(given: number, body: Cursor, timeMs: number): BinlogEntry[] {
     const type = given === partialUpdate ? 31 : given;
     const form = rowEvents.find(({ first }) => type >= first && type < first + 3);

@@ -1,4 +1,6 @@
-/** Decodes the rows of captured tables. The log has the columns as they were at the change; the catalog adds what it lacks. */
+/**
+ * Decodes the binlog's rows of captured tables. The binlog has the columns as they were at the change; the catalog adds missing details.
+ */
 import { ConnectConfigError } from '@ottla/connect';
 import { type Column, fullName, type Raw, type Table } from '../database.ts';
 import { convertedBytesMax, convertedTextsMax } from '../limits.ts';
@@ -10,7 +12,7 @@ import type { Shapes } from './shapes.ts';
 import { binaryCollation, codes, type LoggedColumn, type LoggedTable } from './table-map.ts';
 import { columnType, isLoggedAsBytes, textOfBytes } from './types.ts';
 
-/** Undefined for a row of a system-versioned table's history. */
+/** One change of a row; undefined if it concerns only the history of a system-versioned table. */
 export type LoggedRow = Pick<Change, 'op' | 'before' | 'after'> | undefined;
 
 interface Decoded {
@@ -47,6 +49,7 @@ export class LogTables {
     this.#shapes = shapes;
   }
 
+  /** Turns a rows event into changes. The event has row images: one for each insert or delete, and two (old and new) for each update. */
   async decode({ op, table: logged, images: bytes, absent }: RowsEntry): Promise<Decoded> {
     const { table, readers, converted, rowEnd, generated } =
       this.#formats.get(logged) ?? (await this.#formatOf(logged));
@@ -64,6 +67,7 @@ export class LogTables {
       for (const [position, image] of filled.entries()) image[index] = texts[position] ?? '';
     }
     const current = (image: Raw[] | undefined): Raw[] | undefined =>
+      // In a system-versioned table, only a row that ends at the largest timestamp is current. The others are history.
       rowEnd < 0 || /^(2038-01-19 03:14:07|2106-02-07 06:28:15)\.9+$/.test(String(image?.[rowEnd])) ? image : undefined;
     const rows: LoggedRow[] = [];
     for (let next = 0; next < images.length; ) {
@@ -76,6 +80,7 @@ export class LogTables {
     return { table, rows, lacking };
   }
 
+  /** Works out and caches how to read a table's rows: each column's type and reader, and the key. */
   async #formatOf(logged: LoggedTable): Promise<Format> {
     const current = await this.#database.describe(logged);
     const [columns, readers, converted]: [Column[], Read[], [number, string][]] = [[], [], []];
@@ -122,7 +127,7 @@ export class LogTables {
     return format;
   }
 
-  /** The server is asked what bytes mean, so the text is that of a query for each character set that it has. */
+  /** The character set of a collation. It has a local decoder if it is UTF-8 or single-byte; the server converts the others. */
   async #charsetOf(collation: number): Promise<Charset> {
     const known = this.#charsets.get(collation);
     if (known !== undefined) return known;
@@ -151,6 +156,7 @@ export class LogTables {
     return { name, decode };
   }
 
+  /** Decodes text. Unless it is UTF-8, the server converts it, so that the result equals that of a query. */
   async #convert(values: readonly Buffer[], charset: string): Promise<string[]> {
     if (charset.startsWith('utf8')) return values.map(String);
     const texts: string[] = [];

@@ -1,4 +1,7 @@
-/** The changes of MySQL or MariaDB, from the binary log. A position has the file and the start of its transaction. */
+/**
+ * Reads the changes of MySQL or MariaDB from the binlog ("the log"). A position is the file and byte at which a transaction starts, and how
+ * many of its changes were read. After a failover to another server, reading continues by GTIDs instead.
+ */
 
 import { type Field, type JsonObject, type PluginContext, type Struct, warn } from '@ottla/connect';
 import { codeOf, quoteTable, type TableName } from '../database.ts';
@@ -52,7 +55,7 @@ export class MySqlLog implements ChangeLog {
   readonly #tables: LogTables;
   #binlog: Binlog | undefined;
   /** Taken from the inbox, the next one last. */
-  #waiting: Committed[] = [];
+  #pendingEntries: Committed[] = [];
   /** The position of the last change that `read` has returned. */
   #lastChangeAt = -1n;
   /** The name of the files without their number. */
@@ -72,8 +75,10 @@ export class MySqlLog implements ChangeLog {
   #gtids: Gtids | undefined;
   /** The offset on another server. It stays the stored one until this server has sent a transaction. */
   #formerServerOffset: JsonObject | undefined;
+  /** Whether a snapshot may still move the starting position: no offset was stored, and nothing was read yet. */
   #mayMoveStart = true;
   #transaction: { at: bigint; changes: number; gtid: string | null } = { at: 0n, changes: 0, gtid: null };
+  /** The GTID of the transaction at `position`, which counts only while that transaction is partly published. */
   #partialGtid: string | null = null;
 
   constructor(database: MySql, options: LogOptions, context: PluginContext) {
@@ -115,6 +120,7 @@ export class MySqlLog implements ChangeLog {
     return point;
   }
 
+  /** Starts a consistent snapshot, and returns its position in the binlog. */
   async #beginTransaction(tables: readonly TableName[]): Promise<SnapshotPoint> {
     const { database } = this;
     // MySQL logs a transaction before others can see it, so writers must pause. MariaDB knows the position of a snapshot.
@@ -167,7 +173,7 @@ export class MySqlLog implements ChangeLog {
 
   /** The last events of a log, such as a statement that defines a table, may have no boundary behind them. */
   hasReached(end: bigint): boolean {
-    const isDrained = this.#waiting.length === 0 && this.#binlog?.inbox.isEmpty === true;
+    const isDrained = this.#pendingEntries.length === 0 && this.#binlog?.inbox.isEmpty === true;
     const receivedAt = ((this.#transaction.at >> fileShift) << fileShift) + BigInt(this.#binlog?.receivedEnd() ?? 0);
     return this.position.at >= end || (isDrained && receivedAt >= end);
   }
@@ -176,14 +182,15 @@ export class MySqlLog implements ChangeLog {
     return this.#sourceOf(table, this.position.at, this.#context.clock.wallMs(), true);
   }
 
+  /** Turns the next binlog entries into a batch of changes, and advances `position`. Changes without row events go to `gaps`. */
   async read(waits: boolean): Promise<Change[]> {
     this.#mayMoveStart = false;
     this.#binlog ??= await this.#open(undefined);
-    if (this.#waiting.length === 0 && (waits || !this.#binlog.inbox.isEmpty))
-      this.#waiting = (await this.#binlog.inbox.take()).reverse();
+    if (this.#pendingEntries.length === 0 && (waits || !this.#binlog.inbox.isEmpty))
+      this.#pendingEntries = (await this.#binlog.inbox.take()).reverse();
     const changes: Change[] = [];
     for (let bytes = 0; changes.length < this.#options.rowsMax && bytes < batchBytesMax; ) {
-      const entry = this.#waiting.pop();
+      const entry = this.#pendingEntries.pop();
       if (entry === undefined) break;
       switch (entry.kind) {
         case 'rows':
@@ -236,6 +243,9 @@ export class MySqlLog implements ChangeLog {
     if (this.catalog.database !== this.database) await this.catalog.database.close();
   }
 
+  /**
+   * Resumes at a stored offset, by file position on the same server and by GTIDs on another. Throws if the server lacks published changes.
+   */
   async #continueAt(offset: JsonObject): Promise<void> {
     const { file, pos, changes = 0, server_id: origin = this.#originServerId, moves = 0, gtids, gtid } = offset;
     const executed = typeof gtids === 'string' ? gtids : undefined;
@@ -307,6 +317,7 @@ export class MySqlLog implements ChangeLog {
   readonly #isCaptured = (table: TableName): boolean =>
     !systemDatabases.includes(table.schema) && this.#options.filter.hasTable(table);
 
+  /** Handles a logged statement: a `TRUNCATE` becomes a change, and any other that may have changed rows becomes a gap. */
   async #addStatement(
     { text, schema, timeMs, isLenient }: BinlogEntry & { kind: 'statement' },
     changes: Change[],

@@ -1,10 +1,11 @@
-/** The open transactions of InnoDB, in all databases of the server. */
+/** Lists InnoDB's open transactions in all databases. A polling source waits for them, or it would miss rows that commit late. */
 import { ConnectConfigError } from '@ottla/connect';
 import { codeOf, type Database, type OpenTransactions, withoutWaitAdvice } from '../database.ts';
 
 /**
- * The server caches this list until nobody has read it for 100 ms. It is current if it has this very query, which `nonce` tells from
- * earlier ones. Otherwise the result is undefined.
+ * Returns the other sessions' transactions that may write, keyed by start time; undefined if the server's list is stale.
+ * The server refreshes `innodb_trx` only after nobody has read it for 100 ms. To detect a stale list, we open a transaction and put a new
+ * `nonce` into the text of our query. The list is fresh only if our own row shows that text.
  */
 export async function openTransactionsOf(database: Database, nonce: number): Promise<OpenTransactions | undefined> {
   const [[isReadOnly] = []] = await database.query('select @@read_only');
@@ -28,6 +29,6 @@ export async function openTransactionsOf(database: Database, nonce: number): Pro
     .finally(() => database.query('commit'));
   const others = rows.filter(([isOwn]) => Number(isOwn) !== 1);
   if (others.length === rows.length) return undefined;
-  // A transaction gets another `trx_id` with its first write, and loses its connection when an XA client leaves. Its start stays.
+  // Only the start time is stable: `trx_id` changes at the first write, and an XA transaction can outlive its connection.
   return new Map(others.map(([, connection, started]) => [String(started), `connection ${String(connection)}`]));
 }

@@ -1,4 +1,6 @@
-/** The settings and privileges that reading the binary log needs, and what the log lacks of the captured tables. */
+/**
+ * Checks that the server's settings and the user's privileges allow reading the binlog, and that it has all changes of the captured tables.
+ */
 
 import type { Finding } from '@ottla/connect';
 import { codeOf, fullName, quoteTable, type Raw, type TableName } from '../database.ts';

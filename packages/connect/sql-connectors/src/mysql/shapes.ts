@@ -1,6 +1,6 @@
 /**
- * Detects migrations that change existing rows. An `ALTER TABLE` does not tell what a column was before, so the source stores each
- * table's shape: its column types and its key. A review compares that shape with the catalog.
+ * Detects migrations that change existing rows. An `ALTER TABLE` in the binlog does not tell what a column was before, so the source stores
+ * each table's shape: its column types and its key. A review compares the stored shape with the table's current definition.
  */
 import type { JsonObject } from '@ottla/connect';
 import { nameKeyOf, type Table, type TableName } from '../database.ts';
@@ -12,20 +12,22 @@ import { isLoggedAsBytes } from './types.ts';
 type Shape = {
   /** The name in lower case, and the type. */
   readonly columns: readonly (readonly [string, string])[];
+  /** The columns that earlier shapes had and this one lacks. */
   readonly dropped: readonly string[];
   readonly key: string;
 };
 
 export class Shapes {
   readonly #database: MySql;
-  /** In lower case, the tables that statements have altered since the last review. */
-  readonly #altered = new Set<string>();
-  /** The tables that this task has reviewed, and those whose rows it has met in the log. */
-  readonly #reviewed = new Set<string>();
-  readonly #seen = new Set<string>();
-  /** The first form in the log of each table since its last review. It stands in for the shape of a table that is new. */
-  readonly #logged = new Map<string, Table>();
-  /** By table and column, the types that the log has as bytes. They stay when the table leaves the catalog. */
+  /** The tables that the next review must check, by their lower-case names. */
+  readonly #dueForReview = new Set<string>();
+  /** The tables that this task has reviewed at least once. */
+  readonly #everReviewed = new Set<string>();
+  /** The tables for which `saw` has already returned true. */
+  readonly #seenBeforeReview = new Set<string>();
+  /** Each table's first definition in the binlog since its last review. It serves as the old shape if none is stored. */
+  readonly #firstBinlogDefinitions = new Map<string, Table>();
+  /** The real types of columns that the binlog has only as bytes, such as `uuid`. They are kept after a table is dropped or renamed. */
   readonly #unloggedTypes = new Map<string, string>();
 
   constructor(database: MySql) {
@@ -33,18 +35,18 @@ export class Shapes {
   }
 
   get isDue(): boolean {
-    return this.#altered.size > 0;
+    return this.#dueForReview.size > 0;
   }
 
-  /** Notes that the log has rows of this table. Returns true the first time, if the table was never reviewed. */
+  /** Records that the binlog has rows of this table. For the first rows of a never reviewed table, requests a review and returns true. */
   saw(table: Table): boolean {
     const key = nameKeyOf(table);
-    if (!this.#logged.has(key)) {
-      this.#logged.set(key, table);
+    if (!this.#firstBinlogDefinitions.has(key)) {
+      this.#firstBinlogDefinitions.set(key, table);
       this.#rememberTypes(table, shapeOf(table, undefined));
     }
-    if (this.#reviewed.has(key) || this.#seen.has(key)) return false;
-    this.#seen.add(key);
+    if (this.#everReviewed.has(key) || this.#seenBeforeReview.has(key)) return false;
+    this.#seenBeforeReview.add(key);
     this.touch(table);
     return true;
   }
@@ -54,12 +56,12 @@ export class Shapes {
     return this.#unloggedTypes.get(columnKeyOf(table, column));
   }
 
-  /** The next review checks this table. */
+  /** Makes a review due, and includes this table in it. */
   touch(table: TableName): void {
-    this.#altered.add(nameKeyOf(table).toLowerCase());
+    this.#dueForReview.add(nameKeyOf(table).toLowerCase());
   }
 
-  /** Returns a reason if a column that the statement has dropped is in the catalog again. */
+  /** Handles an `ALTER TABLE` by requesting a review. If a column that it dropped exists again by now, returns the reason for a warning. */
   async altered(table: TableName, dropped: readonly string[]): Promise<string | undefined> {
     this.touch(table);
     const names = dropped.length === 0 ? [] : ((await this.#database.describe(table))?.columns ?? []);
@@ -69,16 +71,26 @@ export class Shapes {
     );
   }
 
-  async review(tables: readonly TableName[], knownOf: (table: TableName) => JsonObject | undefined): Promise<Review[]> {
+  /**
+   * Reads the current shape of each table that is new, altered or not yet reviewed, and returns those that differ from their stored shape
+   * (`storedShapeOf`). A result has a `reason` if the difference may have changed existing rows.
+   */
+  async review(
+    tables: readonly TableName[],
+    storedShapeOf: (table: TableName) => JsonObject | undefined,
+  ): Promise<Review[]> {
     const reviews: Review[] = [];
     for (const table of tables) {
-      const [known, logged] = [knownOf(table) as Shape | undefined, this.#logged.get(nameKeyOf(table))];
-      this.#logged.delete(nameKeyOf(table));
+      const [known, logged] = [
+        storedShapeOf(table) as Shape | undefined,
+        this.#firstBinlogDefinitions.get(nameKeyOf(table)),
+      ];
+      this.#firstBinlogDefinitions.delete(nameKeyOf(table));
       const old = known ?? (logged && shapeOf(logged, undefined));
       const isNew = known === undefined && logged !== undefined;
-      if (!isNew && this.#reviewed.has(nameKeyOf(table)) && !this.#altered.has(nameKeyOf(table).toLowerCase()))
+      if (!isNew && this.#everReviewed.has(nameKeyOf(table)) && !this.#dueForReview.has(nameKeyOf(table).toLowerCase()))
         continue;
-      this.#reviewed.add(nameKeyOf(table));
+      this.#everReviewed.add(nameKeyOf(table));
       const current = await this.#database.describe(table);
       const shape = current && shapeOf(current, old);
       this.#rememberTypes(table, known);
@@ -90,7 +102,7 @@ export class Shapes {
           reason: old && current && shape && (reasonOf(old, shape) ?? filledTimestamp(old, current)),
         });
     }
-    this.#altered.clear();
+    this.#dueForReview.clear();
     return reviews;
   }
 
@@ -119,6 +131,7 @@ function shapeOf(table: Table, known: Shape | undefined): Shape {
   };
 }
 
+/** Why existing rows may have changed between two shapes. The text continues a sentence that begins with the name of the table. */
 function reasonOf(old: Shape, now: Shape): string | undefined {
   if (old.key !== now.key) return 'has got another key';
   const types = new Map(old.columns);
@@ -134,7 +147,10 @@ function reasonOf(old: Shape, now: Shape): string | undefined {
   );
 }
 
-/** Without `explicit_defaults_for_timestamp`, a new `TIMESTAMP` is required and has a default, although its statement says neither. */
+/**
+ * Like `reasonOf`, for a new required `TIMESTAMP` column, which fills existing rows. Without `explicit_defaults_for_timestamp`, such a
+ * column is required and has a default even if its statement says neither.
+ */
 function filledTimestamp(old: Shape, { columns }: Table): string | undefined {
   const known = new Map(old.columns);
   const filled = columns.find(

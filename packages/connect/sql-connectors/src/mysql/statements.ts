@@ -6,10 +6,11 @@ const tokens =
 
 export interface Meaning {
   readonly truncated?: TableName;
-  /** The names that tables have got. */
+  /** The new names of renamed tables. */
   readonly renamed?: readonly TableName[];
-  /** Tables whose rows have changed without row events, and the end of a sentence about each. An empty name: all of the schema. */
+  /** Tables whose rows have changed without row events. An empty name means all tables of the schema. */
   readonly changed?: readonly TableName[];
+  /** How they have changed, as the end of a sentence that begins with the table's name. */
   readonly reason?: string;
   /** The table whose columns or indexes may have changed, and in lower case the columns that were dropped. */
   readonly altered?: TableName;
@@ -53,7 +54,10 @@ const lenientAlterations: typeof alterations = [
   [/^(modify|convert to) /, 'has a column whose values may have been cut or filled without a strict sql_mode'],
 ];
 
-/** `schema` is the default database of the statement. */
+/**
+ * Classifies a statement by its first words, and an `ALTER TABLE` by its clauses too. The result is empty if it concerns no table or grant.
+ * `schema` is the statement's default database, and `isLenient` means that it ran without a strict `sql_mode`.
+ */
 export function meaningOf(text: string, schema: string, isLenient = false): Meaning {
   const all = (text.match(tokens) ?? []).flatMap((token) =>
     /^[/#-]/.test(token) ? [] : token[0] === "'" ? 'text' : token,

@@ -100,7 +100,7 @@ export class MySqlWriter implements Writer {
     return types[kind];
   }
 
-  /** `MODIFY` drops each attribute that it does not repeat, such as the default. */
+  /** Copies the column's attributes from `SHOW CREATE TABLE`, because `MODIFY` drops each that it does not repeat, such as the default. */
   async columnChange(table: TableName, column: Column, type: string | undefined): Promise<string> {
     const name = this.database.quote(column.name);
     const [[, created] = []] = await this.database.query(`show create table ${quoteTable(this.database, table)}`);
@@ -181,8 +181,9 @@ export class MySqlWriter implements Writer {
   }
 
   /**
-   * Statements with a power of two of rows stay prepared. The last rows get one of their own size instead. That takes two round trips,
-   * where 31 rows in powers of two would take five.
+   * Writes the rows in as few statements as the limits allow. Row counts are rounded down to a power of two, so that the prepared
+   * statements can be reused. The last rows get a one-off statement: that takes two round trips, where 31 rows in powers of two would take
+   * five.
    */
   async write(action: Action, target: Target, rows: readonly (readonly Raw[])[]): Promise<void> {
     const { columns, keyLength } = target;
@@ -233,7 +234,7 @@ export class MySqlWriter implements Writer {
   }
 }
 
-/** The server refuses other text, and so names the row. */
+/** Converts an ISO 8601 timestamp to SQL text in UTC. Other text stays as it is, so that the server rejects its row. */
 function inUtc(iso: string): string {
   const [, date, time, sign, hours = 0, minutes = 0] =
     /^(\d{4}-\d\d-\d\d)T(\d\d:\d\d:[\d.]+)(?:Z|([+-])(\d\d):(\d\d))$/.exec(iso) ?? [];

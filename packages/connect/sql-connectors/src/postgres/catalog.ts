@@ -1,4 +1,7 @@
-/** Follows PostgreSQL's catalog: extends the publication, finds the tables that join, and compares the shapes of the others. */
+/**
+ * Tracks changes to PostgreSQL's tables. A *review* adds new tables to the publication, finds those that need a first copy (they *join*),
+ * and compares each table's stored shape (columns, key, files) with the catalog to detect migrations.
+ */
 import type { JsonObject } from '@ottla/connect';
 import { type CatalogTable, nameKeyOf, type TableName } from '../database.ts';
 import { catalogLockMsMax } from '../limits.ts';

@@ -1,6 +1,7 @@
 /**
- * Notices that a server has lost changes which were copied from its tables, but not yet read from its log. `History` covers only the
- * log before the position, so offsets also have the end of the log at the last copy, until the position reaches it.
+ * Detects that a restored or replaced server has lost changes which a table copy has already published. The position (how far the source
+ * has read the WAL) may be behind a copy, and `History` checks only the WAL before it. So offsets also store where the WAL ended at the
+ * last copy, until the position gets there.
  */
 import type { JsonObject } from '@ottla/connect';
 import { codeOf } from '../database.ts';
@@ -40,7 +41,7 @@ export class Copies {
     return this.#current?.at;
   }
 
-  /** Call it after rows were read, and before they are published. */
+  /** Records where the WAL ends now. Call it after rows were read, and before they are published. */
   async note(): Promise<Copy> {
     const [[lsn, timeMs, startedMs] = []] = await this.#database.query(`select ${flushedEnd}, ${now}, ${startTime}`);
     this.#current = { at: parseLsn(String(lsn)), timeMs: Number(timeMs), startedMs: Number(startedMs) };
@@ -56,7 +57,7 @@ export class Copies {
     return ahead.length === 0 ? {} : { copied_at: ahead };
   }
 
-  /** Takes the copies of a stored offset. Throws if the log, or the server's last recovery, has ended before one of them. */
+  /** Restores the copies from a stored offset. Throws if the WAL, or the server's last recovery, has ended before one of them. */
   async load({ copied_at: stored }: JsonObject, position: bigint): Promise<void> {
     const copies = (Array.isArray(stored) ? (stored as JsonObject[]) : [])
       .map(({ lsn, time_ms, started_ms }) => ({
@@ -77,7 +78,7 @@ export class Copies {
     this.#current = copies.find((copy) => !earlier.includes(copy));
   }
 
-  /** Throws if a transaction was committed after a copy, in a part of the log that was already written then. */
+  /** Throws if a transaction lies before a copy in the WAL, but has committed after it. That part of the WAL was lost and rewritten. */
   check({ commitLsn, timeMicros }: Message & { kind: 'begin' }): void {
     for (const { at, timeMs } of this.#earlier) if (commitLsn < at && timeMicros / 1_000n > timeMs) throw diverged();
   }

@@ -1,4 +1,7 @@
-/** PostgreSQL's changes, from a logical replication slot. A position has the LSN of its transaction's commit record. */
+/**
+ * Reads PostgreSQL's changes from the WAL ("the log") through a logical replication slot. A position is the LSN of a transaction's commit
+ * record, and how many of its changes were read.
+ */
 
 import { doubledMs } from '@ottla/base';
 import type { Field, JsonObject, PluginContext, Struct } from '@ottla/connect';
@@ -93,6 +96,9 @@ export class PostgresLog implements ChangeLog {
     return this.#copies.lastAt;
   }
 
+  /**
+   * Creates or extends the publication, and sets `position`: to the stored offset, else to that of the slot, which is created if missing.
+   */
   async prepare(offset: JsonObject | undefined): Promise<TableName[]> {
     const { database } = this;
     const { slot: name, filter, follows } = this.#options;
@@ -121,6 +127,10 @@ export class PostgresLog implements ChangeLog {
     return tables;
   }
 
+  /**
+   * Uses the snapshot that a newly created slot has exported, if there is one. Otherwise a primary takes an ordinary snapshot after the
+   * tables' open writers have ended, and a standby creates a temporary slot.
+   */
   async beginSnapshot(tables: readonly TableName[]): Promise<SnapshotPoint> {
     const { database, access } = this;
     if (this.#options.follows && this.#exported === undefined) {
@@ -164,6 +174,7 @@ export class PostgresLog implements ChangeLog {
     return sourceOf(common, table, null, this.position.at);
   }
 
+  /** Turns the waiting replication messages into changes, and advances `position`. */
   async read(waits: boolean): Promise<Change[]> {
     this.#replication ??= await this.#startReplication();
     const changes: Change[] = [];
@@ -311,8 +322,8 @@ export class PostgresLog implements ChangeLog {
   }
 
   /**
-   * The server does not describe a partitioned table again after its renaming, nor a table after that of its schema. So a review between
-   * the description and a change knows the name better. Until there is one, each transaction under the other name is a gap.
+   * Whether the server's description of a table has an outdated name. It sends no new one after a partitioned table or a schema is renamed.
+   * The last review is trusted if it ran between the description and this change; otherwise a differing name is reported as a gap.
    */
   #hasOldName(id: number): boolean {
     const description = this.#descriptions.get(id);

@@ -16,6 +16,7 @@ export interface LoggedTable {
   hasChanges: boolean;
 }
 
+/** Builds the columns and the key from a relation message. Nullability, array dimensions and the key's order come from the catalog. */
 export async function loggedTableOf(database: Postgres, relation: Relation): Promise<LoggedTable> {
   const current = await database.describe(relation);
   const own = current?.id === relation.id ? current : ((await describeById(database, relation.id)) ?? current);

@@ -21,6 +21,7 @@ export interface Scopes {
   readonly findings: readonly Finding[];
 }
 
+/** Reads each captured table's scope (its row filter and omitted columns), and warns about the changes that the publication leaves out. */
 export async function scopesOf(database: Postgres, publication: string, filter: Filter): Promise<Scopes> {
   const [scopes, warnings] = [new Map<string, Scope>(), [] as string[]];
   const alter = `ALTER PUBLICATION ${database.quote(publication)} SET`;

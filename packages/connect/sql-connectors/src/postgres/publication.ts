@@ -201,6 +201,7 @@ async function additions(
   };
 }
 
+/** Reports the tables that cannot be published or read. An error with a `subject` keeps that table from being added to the publication. */
 async function checkTables(
   database: Postgres,
   { publication, autocreate, copies }: Names,

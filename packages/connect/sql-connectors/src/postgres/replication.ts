@@ -20,7 +20,7 @@ export class Replication implements pg.Submittable {
   readonly #database: Postgres;
   readonly #context: PluginContext;
   readonly #command: string;
-  /** Zero confirms nothing. */
+  /** The LSN before which the server may remove its WAL; 0 until the first `confirm`. */
   #confirmed = 0n;
   #pendingStatuses = 0;
   #pingedAtMs = -Infinity;
@@ -91,6 +91,7 @@ export class Replication implements pg.Submittable {
     this.handleCommandComplete();
   }
 
+  /** Sends the periodic status, and fails the stream if the server stays silent. Silence while the inbox is full does not count. */
   #tick(): void {
     if (!this.inbox.isFull && ++this.#pendingStatuses > pendingStatusesMax) {
       const seconds = (pendingStatusesMax * statusIntervalMs) / 1_000;

@@ -1,4 +1,7 @@
-/** What the difference between two shapes of a table implies about its rows. Each reason continues a sentence that begins with the table. */
+/**
+ * Decides whether a migration has changed a table's rows, by comparing two shapes. A shape is a stored summary of the table's catalog
+ * entries. Each function returns a reason that continues a sentence which begins with the table's name, or undefined.
+ */
 import { returnedColumn } from '../source/dropped-columns.ts';
 
 /** A shape that version 0.4 has stored lacks the optional fields. */

@@ -1,4 +1,7 @@
-/** PostgreSQL does not log what DDL does to rows. So the source keeps the shape of each table, and compares it with the catalog. */
+/**
+ * Detects migrations that change existing rows, which PostgreSQL does not log. The source stores each table's shape, a summary of its
+ * catalog entries (see `Shape`), and compares it with the catalog.
+ */
 
 import type { Schema } from '@ottla/connect';
 import { codeOf, nameKeyOf, quoteTable, type TableName } from '../database.ts';
@@ -61,6 +64,7 @@ interface Publication {
   readonly scopes: ReadonlyMap<string, Scope>;
 }
 
+/** Returns the tables whose shape is new or has changed, each with a `reason` if its rows may now differ from its topic. */
 export async function reviewShapes(
   database: Postgres,
   { name: publication, tables, scopes }: Publication,

@@ -1,4 +1,4 @@
-/** What the catalog reports about the captured tables that logical replication cannot carry. */
+/** Finds captured tables and columns whose changes logical replication cannot deliver correctly. */
 
 import { fullName, nameKeyOf, quoteTable, type TableName } from '../database.ts';
 import type { Scope } from '../source/change-log.ts';
@@ -22,7 +22,10 @@ const childrenQuery = `select rn.nspname, r.relname, n.nspname, c.relname from $
 const keysQuery = `select rn.nspname, r.relname, indisprimary is not null, indimmediate, r.relkind = 'p' from ${roots}
   left join pg_index on indrelid = r.oid and indisprimary where ${isRoot} and r.relreplident = 'f' order by 1, 2`;
 
-/** `isAdded` tells whether the source is about to add a table to its publication, which the application would then feel. */
+/**
+ * Reports unsuitable partitions, uncaptured child tables, and deferrable or missing primary keys. `isAdded` tells whether the source is
+ * about to publish a table. A missing replica identity is then an error, because the application's updates would begin to fail.
+ */
 export async function checkKinds(
   database: Postgres,
   filter: Filter,
@@ -86,6 +89,7 @@ interface Publication {
   readonly isAdded: (table: TableName) => boolean;
 }
 
+/** Reports generated columns that the WAL lacks. That is an error if one is in the key or blocks the application's writes. */
 export async function checkGeneratedColumns(
   database: Postgres,
   filter: Filter,

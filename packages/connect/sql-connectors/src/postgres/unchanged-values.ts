@@ -21,6 +21,7 @@ interface Reading {
   readonly beforeRead: (incomplete: readonly Change[]) => Promise<void>;
 }
 
+/** Fills in the missing values in `changes`, with one query for each incomplete row. A value stays missing if its row is gone. */
 export async function readUnchangedValues(
   database: Postgres,
   changes: Change[],

@@ -1,4 +1,4 @@
-/** For `ottla connect verify`: records and the rows of the sink's tables in one form, the text that the sink would write. */
+/** For `ottla connect verify`: turns both records and table rows into the text that the sink would write, so that they can be compared. */
 import {
   type ComparedRow,
   DataError,

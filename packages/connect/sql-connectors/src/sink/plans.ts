@@ -87,7 +87,10 @@ export class Plans {
     this.#otherKeys.clear();
   }
 
-  /** Makes and caches a plan. Undefined for a delete that can match no row, as when the table does not exist. */
+  /**
+   * Creates or extends the table and changes its key where needed and allowed, then builds and caches the plan.
+   * Undefined for a delete that can match no row, as when the table does not exist.
+   */
   async make(shape: Shape, record: SinkRecord): Promise<Plan | undefined> {
     const { database } = this.#writer;
     const isFormer = formerKeyOf(record) !== undefined;

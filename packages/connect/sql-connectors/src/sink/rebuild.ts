@@ -39,7 +39,9 @@ export class TableRebuild {
     this.#names = new TableNames(parts.config, parts.writer, { warn: () => undefined, written: undefined });
   }
 
-  /** Returns a sentence for each change. */
+  /**
+   * Copies the table's rows to a backup table, empties it, changes its column types and moves the offsets. Returns a sentence per change.
+   */
   async run(): Promise<string[]> {
     const { writer, offsets, request } = this.#parts;
     const name = await this.#tableOf(request.topic);
@@ -126,7 +128,10 @@ export class TableRebuild {
     }
   }
 
-  /** Reads all new records, because only a value shows that text is no JSON, or that a time is negative. */
+  /**
+   * The columns that need another type, with that type. Reads all new records, because only a value shows that text is no JSON, or that a
+   * time is negative.
+   */
   async #newTypes(table: CatalogTable): Promise<Map<Column, string>> {
     const { writer, request } = this.#parts;
     const jsonColumns = await writer.checkedJsonColumns(table);

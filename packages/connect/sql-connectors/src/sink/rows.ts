@@ -1,4 +1,4 @@
-/** Turns records into rows. */
+/** Turns each record into a row for the sink: its table, its action (insert, upsert, update, delete or truncate) and its encoded values. */
 
 import { messageOf } from '@ottla/base';
 import {
@@ -124,6 +124,7 @@ export class Rows {
     return this.#rowAfterTableChanges({ table, keySchema, schema: undefined }, record, key, content);
   }
 
+  /** Encodes the fields by the plan, and chooses the action. Columns with Debezium's placeholder for an unchanged value are left out. */
   #row(plan: Plan, record: SinkRecord, key: Struct, { op, row }: Content): Row {
     const { target, fields } = plan;
     const values = new Array<Raw>(fields.length);

@@ -9,7 +9,10 @@ export interface Step {
   readonly rows: (readonly Raw[])[];
 }
 
-/** The changes of each key keep their order. A row that a later one replaces whole is left out. */
+/**
+ * Splits the rows into rounds in which no key occurs twice, and groups each round into statements. So the changes of a key keep their
+ * order. A row is left out if a later one replaces it completely.
+ */
 export function stepsOf(rows: readonly Row[]): Step[] {
   const steps: Step[] = [];
   let round: (Row | undefined)[] = [];

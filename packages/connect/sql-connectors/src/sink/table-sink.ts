@@ -94,6 +94,9 @@ export class TableSink implements SinkTask {
     return this.#offsets.earlier(partitions);
   }
 
+  /**
+   * Turns the records into rows and starts their transaction. It waits for the commit only if the batch is small and there is no backlog.
+   */
   async put(records: readonly SinkRecord[]): Promise<void> {
     this.#batch = { records: [], rows: [] };
     for (const record of records) {

@@ -1,8 +1,7 @@
 /**
- * A source that copies tables and then follows the log.
- *
- * The log has one position, which is fixed before any row is copied. Each table has a position too, with the position in the log of its
- * first snapshot. Changes before that position are in the copied rows and are skipped.
+ * A change data capture source: it copies tables, and then follows the database's log (the WAL or the binlog).
+ * The source's position in the log is fixed before any row is copied. Each table also stores where in the log its first snapshot was taken.
+ * Its changes before that point are already in the copied rows, so they are skipped.
  */
 
 import type { SourceBatch, SourcePosition, SourceTask } from '@ottla/connect';
@@ -89,6 +88,7 @@ export class ChangeSource implements SourceTask {
     }
   }
 
+  /** Advances the running snapshot, if any. Otherwise reads changes, and advances repeated copies and the first copies of new tables. */
   async poll(): Promise<SourceBatch> {
     const snapshot = this.#snapshot;
     if (snapshot !== undefined) {
@@ -124,6 +124,7 @@ export class ChangeSource implements SourceTask {
     await Promise.all([this.#parts.log.close(), this.#recopies.close(), this.#snapshot?.close()]);
   }
 
+  /** Checks the server, resumes at the stored position or starts anew, and begins a snapshot of the tables that are not copied yet. */
   async #start(): Promise<void> {
     const { log, config, context, offsets, watch, events } = this.#parts;
     const mode = config['snapshot.mode'];

@@ -1,4 +1,4 @@
-/** Debezium's change events. */
+/** Turns row changes into records in Debezium's format: a key, an envelope with `before` and `after`, and a tombstone after a delete. */
 
 import { ottlaVersion } from '@ottla/base';
 import {
@@ -173,6 +173,7 @@ export class Events {
     return { before, after, source, transaction: null, op, ts_ms: ms, ts_us: ms * 1_000, ts_ns: ns };
   }
 
+  /** The cached schemas of a table's events. They are rebuilt, with that column optional, if a row has null in a required column. */
   #formatOf({ table, before, after }: Pick<Event, 'table'> & Partial<Event>): Format {
     const known = this.#formats.get(table);
     if (known?.rows.fits(after) === true && known.rows.fits(before)) return known;

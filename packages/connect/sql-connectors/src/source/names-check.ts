@@ -1,4 +1,4 @@
-/** What the settings of a change source mean for the names of tables and columns that the catalog has. */
+/** Checks a source's settings against the real tables and columns: topic clashes, unusable keys and masks, and unused patterns. */
 
 import { columnsNamed, type Database, fullName, type TableName } from '../database.ts';
 import type { Filter } from './filter.ts';

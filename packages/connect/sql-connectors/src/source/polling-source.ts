@@ -1,4 +1,6 @@
-/** A source that asks tables or views for the rows behind the last value of a column. It sees no deletes. */
+/**
+ * A source that polls tables or views for rows past the last value it has read of an incrementing or timestamp column. It sees no deletes.
+ */
 
 import {
   ConnectConfigError,
@@ -64,6 +66,7 @@ export class PollingSource implements SourceTask {
     this.#context = context;
   }
 
+  /** Reads one batch of the current table. The position is stored only where a restart can continue: in a unique order, or at the end. */
   async poll(): Promise<SourceBatch> {
     this.#reading ??= await this.#beginTable();
     if (this.#reading === undefined) return { records: [] };

@@ -1,6 +1,6 @@
 /**
- * Runs the copies in chunks, one at a time: the requests of `ottla connect snapshot` first, then the automatic ones. The progress of
- * each is a position, so a restart continues it.
+ * Copies tables to their topics again while the source runs, one at a time and in chunks. The requests of `ottla connect snapshot` go
+ * first, then the automatic copies. Each copy stores its progress with the source's offsets, so that it continues after a restart.
  */
 import type { JsonObject } from '@ottla/connect';
 import { fullName, nameKeyOf, type TableName } from '../database.ts';
@@ -30,12 +30,12 @@ const fresh: Progress = { state: 'deleting', copied: 0, deleted: 0 };
 export class Recopies {
   readonly #parts: Parts;
   readonly #gate: CopyGate;
-  /** The id of the last request that was taken, by the name in it. */
-  readonly #taken = new Map<string, string>();
+  /** The id of the last request that was begun or found finished, by the table name in it. */
+  readonly #handledRequestIds = new Map<string, string>();
   /** By `nameKeyOf`: the automatic copies that have a position. They run to their end, whatever `snapshot.auto` says. */
   readonly #unfinished = new Map<string, Job>();
   /** By `nameKeyOf`: the earliest time of the next automatic copy. */
-  readonly #restEndsMs = new Map<string, number>();
+  readonly #nextCopyMs = new Map<string, number>();
   #running: Running | undefined;
 
   constructor(parts: Parts) {
@@ -65,6 +65,7 @@ export class Recopies {
     this.#parts.watch.setWarning(table, copyingWarning(table));
   }
 
+  /** Starts the next copy if none runs. Otherwise advances the running one by a step, unless its rate limit or first commit is pending. */
   async step(): Promise<void> {
     const { context, config } = this.#parts;
     const running = this.#running;
@@ -92,19 +93,21 @@ export class Recopies {
     await recopy?.close();
   }
 
+  /** The copies that wait, by priority: requests, unfinished automatic copies, then tables that are due for one. */
   *#jobs(): Generator<Job> {
     const { context, watch } = this.#parts;
     for (const request of context.snapshotRequests?.() ?? []) {
-      if (this.#taken.get(request.table) === request.id) continue;
+      if (this.#handledRequestIds.get(request.table) === request.id) continue;
       const stored = context.position({ snapshot: request.table }) as Progress | undefined;
       const progress = stored?.['id'] === request.id ? stored : { ...fresh, id: request.id };
-      if (progress.state === 'done' || progress.state === 'refused') this.#taken.set(request.table, request.id);
+      if (progress.state === 'done' || progress.state === 'refused')
+        this.#handledRequestIds.set(request.table, request.id);
       // An unknown name passes the gate too, whose review may find the table.
       else yield { table: this.#find(request.table) ?? { schema: '', name: request.table }, progress, request };
     }
     yield* this.#unfinished.values();
     for (const table of watch.dueTables)
-      if (context.clock.monotonicMs() >= (this.#restEndsMs.get(nameKeyOf(table)) ?? 0))
+      if (context.clock.monotonicMs() >= (this.#nextCopyMs.get(nameKeyOf(table)) ?? 0))
         yield { table, progress: fresh };
   }
 
@@ -114,6 +117,9 @@ export class Recopies {
     return watch.find(written) ?? watch.tables.find((table) => filter.topicOf(table) === written);
   }
 
+  /**
+   * Starts or resumes a copy, and decides how many vanished keys it may delete. Delays a blocked automatic copy; rejects an unknown table.
+   */
   async #begin(job: Job): Promise<void> {
     const { watch, context, config, heals } = this.#parts;
     const { table, request } = job;
@@ -123,7 +129,7 @@ export class Recopies {
       return;
     }
     this.#gate.release(table);
-    if (request !== undefined) this.#taken.set(request.table, request.id);
+    if (request !== undefined) this.#handledRequestIds.set(request.table, request.id);
     if (table.schema === '') {
       const [example] = watch.tables;
       const message = `${table.name} is not one of the captured tables. Write it as SCHEMA.TABLE${example ? `, like ${fullName(example)}` : ''}.`;
@@ -159,6 +165,7 @@ export class Recopies {
     return log.access.obstacleOf(table);
   }
 
+  /** Updates the table's warning from the result of its copy. After an automatic copy, also sets the earliest time of the next. */
   async #end({ job, recopy, startMs }: Running): Promise<void> {
     const { watch, context, config } = this.#parts;
     const { table, request } = job;
@@ -182,7 +189,7 @@ export class Recopies {
     if (job.progress['mayBeShared'] === true && problem !== undefined) watch.setShared(table, true);
     if (request === undefined) {
       const nowMs = context.clock.monotonicMs();
-      this.#restEndsMs.set(nameKeyOf(table), nowMs + restMsAfter(nowMs - startMs, config['snapshot.auto.interval.ms']));
+      this.#nextCopyMs.set(nameKeyOf(table), nowMs + restMsAfter(nowMs - startMs, config['snapshot.auto.interval.ms']));
       this.#store(job, null);
     }
     await this.close();

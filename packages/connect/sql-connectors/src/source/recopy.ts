@@ -123,6 +123,7 @@ export class Recopy {
     return backlog.isCommitted?.() === true;
   }
 
+  /** Checks that the table can still be copied, then runs one step of the current phase: deleting vanished keys, or copying rows. */
   async #readTable(): Promise<boolean> {
     const { log, deletes } = this.#parts;
     this.obstacle = await log.access.obstacleOf(this.name);
@@ -163,6 +164,9 @@ export class Recopy {
     return deletes ? this.#delete(catalog, this.#table) : this.#set({ state: 'copying' });
   }
 
+  /**
+   * Advances the sweep, which finds the topic's keys that the table no longer has. The first sweep only counts them; the second deletes.
+   */
   async #delete(catalog: CatalogTable, table: Table): Promise<boolean> {
     const { access } = this.#parts.log;
     const sweep = this.#sweep;
@@ -188,6 +192,10 @@ export class Recopy {
     return this.#set({ state: 'copying', message: sweep.problem ?? null });
   }
 
+  /**
+   * Allows the deletes if they stay within `percentMax`. Otherwise counts again once the topic has caught up with the log, and if there are
+   * still too many, refuses the copy or leaves the keys in the topic.
+   */
   async #applyDeleteLimit(catalog: CatalogTable, sweep: Sweep, keys: number, formerKeys = 0): Promise<true> {
     const { refuses, advice } = this.#limit;
     const writer = await sweep.hiddenWriter();

@@ -5,6 +5,7 @@ import { type ColumnType, fullName, type Table } from '../database.ts';
 import { unavailable, zeroOf } from '../values/column-types.ts';
 import type { Values } from './change-log.ts';
 
+/** A field of the struct, with the index of its column in a row. */
 interface Slot {
   readonly name: string;
   readonly index: number;
@@ -24,7 +25,7 @@ export class RowFormat {
   readonly #emptyRow: Record<string, unknown>;
   readonly #required: readonly number[];
 
-  /** A key also has the columns that `isWanted` refuses. */
+  /** `isWanted` chooses the columns of the value. The key always has all its columns. */
   constructor(table: Table, topic: string, isWanted: (column: string) => boolean, warn: (message: string) => unknown) {
     this.table = table;
     this.topic = topicNameOf(topic);
@@ -68,7 +69,7 @@ export class RowFormat {
   }
 
   #read(slots: readonly Slot[], values: Values, isNew: boolean): Struct {
-    // A copy has its final shape at once.
+    // Copying a template is faster than adding the properties one by one.
     const struct = { ...(slots === this.#key ? this.#emptyKey : this.#emptyRow) };
     for (const { name, index, schema, decode } of slots) {
       const raw = values[index];

@@ -12,7 +12,7 @@ export interface ScanOptions {
   readonly condition?: string | undefined;
   /** The highest value of the first column of `order` that is read. */
   readonly limit?: Raw | undefined;
-  /** Columns that it refuses are not read, unless they are in the key or in `order`. */
+  /** Chooses the columns to read. Those in the key or in `order` are always read. */
   readonly isWanted: (column: CatalogTable['columns'][number]) => boolean;
 }
 
@@ -21,7 +21,7 @@ export class Selection {
   /** Has the columns that are read. */
   readonly table: Table;
   readonly statement: Statement;
-  /** The query for the value that the last of these rows has in the first column of the order. It has no row if they are none. */
+  /** The query for the highest value of the first `order` column among the selected rows. It returns no row if none is selected. */
   readonly lastValue: Statement;
   /** The position behind the rows so far. Empty if the order cannot be continued. */
   offset: JsonObject;

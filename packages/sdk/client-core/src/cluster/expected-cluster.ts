@@ -54,7 +54,10 @@ export class ExpectedCluster {
     return isPrimary && !!pairId && pairId === (this.#pairId ?? pairId) && clusterId === (this.#primaryId ?? clusterId);
   }
 
-  /** Takes the responses of one comparison, in the order of their arrival. `isComplete`: every address has responded. */
+  /**
+   * Chooses the cluster that later calls expect, from a comparison: the responses of all addresses to `describeCluster`, in arrival order.
+   * The client keeps the first pair it finds, and prefers its current primary. `isComplete` means that every address has responded.
+   */
   learn(seen: readonly SeenCluster[], isComplete = false): void {
     if (seen.length === 0) return;
     if (isComplete && seen.every(({ clusterId }) => clusterId === seen[0]?.clusterId)) {

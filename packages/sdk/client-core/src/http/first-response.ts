@@ -1,4 +1,4 @@
-/** Names a silent HTTP port while the request still waits, as `FirstContact` does for gRPC. */
+/** Warns that an HTTP port does not respond while the first request is still waiting, as `FirstContact` does for gRPC. */
 
 import type { Timer } from '@ottla/base';
 import { detach } from '../faults.ts';
@@ -7,11 +7,11 @@ import { defaultClientPlatform } from '../main.ts';
 import type { ClientPlatform } from '../platform.ts';
 import { type HttpRequest, sendHttp } from './send-http.ts';
 
-/** It is over after one response or one warning. */
+/** After one response or one warning, it watches no further requests. */
 export class FirstResponse {
   readonly #platform: ClientPlatform;
   readonly #advice: string;
-  #isOver = false;
+  #hasRespondedOrWarned = false;
   #isProbing = false;
 
   constructor(platform: ClientPlatform, advice: string) {
@@ -25,14 +25,14 @@ export class FirstResponse {
     const { timers } = defaultClientPlatform();
     const step = (number: number): Timer =>
       timers.after(firstContactStepMs, () => {
-        if (this.#isOver) return;
+        if (this.#hasRespondedOrWarned) return;
         if (number === 1) this.#probe(request);
         if (number < 3) timer = step(number + 1);
         else this.#warn(request.server);
       });
     let timer = step(1);
     const response = await sendHttp(request).finally(() => timer.cancel());
-    this.#isOver = true;
+    this.#hasRespondedOrWarned = true;
     return response;
   }
 
@@ -44,7 +44,7 @@ export class FirstResponse {
     const timeoutMs = 3 * firstContactStepMs;
     const probe = sendHttp({ server, tls, method: 'GET', path, headers: {}, body: undefined, timeoutMs }).then(
       () => {
-        this.#isOver = true;
+        this.#hasRespondedOrWarned = true;
       },
       () => {
         this.#isProbing = false;
@@ -54,7 +54,7 @@ export class FirstResponse {
   }
 
   #warn(server: URL): void {
-    this.#isOver = true;
+    this.#hasRespondedOrWarned = true;
     this.#platform.logger.warn('client.unreachable', {
       address: server.origin,
       reason: 'no response',

@@ -31,7 +31,7 @@ export class ClientLogin {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** A promise only if there is no valid token. It rejects with an `RpcError`. */
+  /** The current header, or a promise if a token must be fetched first, which may reject with an `RpcError`. Renews a token when due. */
   header(): string | Promise<string> {
     if (this.#credentials.kind === 'fixed') return this.#credentials.header();
     const token = this.#token;

@@ -110,6 +110,7 @@ class Run<Question extends AboutPartition, Result> {
     this.#endsAtMs = connection.platform.clock.monotonicMs() + options.timeoutMs;
   }
 
+  /** Groups the questions by leader and sends each group. Refreshes the metadata first on a retry, or if a topic is unknown. */
   async attempt(open: readonly Open<Question, Result>[], attempts: number): Promise<void> {
     const isNew = open.some(({ question }) => this.#metadata.topic(question.topic) === undefined);
     // `failure` contains the reason if the metadata request fails.

@@ -42,7 +42,7 @@ export function retryDelayMs(
   return Math.ceil(backoffMs({ firstMs: delayMs, maxMs, jitter: [1, 1 - jitterPercent / 100] }, attempt, chance));
 }
 
-/** The given fields. Throws an `InvalidOptionError`. */
+/** Validates the option and converts its fields to numbers, without defaults. Throws an `InvalidOptionError`. */
 export function checkBackoff(
   backoff: Backoff,
 ): Record<'delayMs' | 'maxDelayMs' | 'jitterPercent', number | undefined> & { type: Backoff['type'] } {

@@ -1,4 +1,8 @@
-/** The statements of `Inserter`. Only the number of returned rows is the same in all libraries, so that number is the result. */
+/**
+ * The SQL with which `Inserter` adds outbox rows only inside an open transaction. A statement can *mark* a call by writing its id to a
+ * transaction-local setting; a second statement that still finds the mark must be in the same transaction. Each statement reports its
+ * result as the number of returned rows, because only that is read the same way in all database libraries.
+ */
 import type { NewRow } from './row.ts';
 import { type Database, serverSql } from './table.ts';
 

@@ -83,6 +83,7 @@ export class Inserter {
     );
   }
 
+  /** Chooses among the ways in this file's header, by the library of the transaction. Returns an `insertResult`. */
   async #insertIfOpen(transaction: DatabaseTransaction, call: Call): Promise<number> {
     const late = transaction.lateParameter((open) => JSON.stringify({ ...call, open }));
     if (late === undefined && transaction.commitOvertakes !== 'any') return this.#markAndInsert(transaction, call);
@@ -90,6 +91,7 @@ export class Inserter {
     return result === insertResult.notOpen ? transaction.run(this.#insertIfMarkedSql, JSON.stringify(call)) : result;
   }
 
+  /** Queues both statements without waiting in between. The result is that of the first, unless it has only marked the call. */
   async #markAndInsert(transaction: DatabaseTransaction, call: Call): Promise<number> {
     const parameter = JSON.stringify(call);
     const insertIfMarked = (): Promise<number> => transaction.run(this.#insertIfMarkedSql, parameter);

@@ -20,7 +20,7 @@ interface IdleKeyParts {
   readonly woken: () => void;
 }
 
-/** The relay's side, for one term. */
+/** Creates and watches the idle key, for as long as this process is the relay. */
 export class IdleKey {
   readonly #parts: IdleKeyParts;
   readonly #stopWatch = new AbortController();

@@ -1,4 +1,4 @@
-/** Sends the commits of the queue in `commit-queue.ts`, and commits in the background. */
+/** Sends a consumer's offset commits to the coordinator, one at a time in the order of `CommitQueue`, and runs the automatic ones. */
 import { ErrorCode, messageOf, type Timer } from '@ottla/base';
 import {
   type Connection,
@@ -46,9 +46,9 @@ export class Commits {
   readonly #queue: CommitQueue;
   readonly #callers = new Map<Commit, Caller[]>();
   /** Resolves when all commits so far are over. */
-  #last: Promise<unknown> = Promise.resolve();
+  #allSettled: Promise<unknown> = Promise.resolve();
   #interval: Timer | undefined;
-  #soon: Timer | undefined;
+  #earlyCommitTimer: Timer | undefined;
   #renewedAtMs: number;
 
   constructor(parts: CommitsParts, settings: GroupSettings) {
@@ -68,8 +68,8 @@ export class Commits {
     const committing = new Promise<void>((resolve, reject) => {
       callers.push({ context, resolve, reject });
     });
-    this.#last = committing.catch(() => undefined);
-    this.#next();
+    this.#allSettled = committing.catch(() => undefined);
+    this.#sendNext();
     return committing;
   }
 
@@ -79,7 +79,7 @@ export class Commits {
    */
   async finished(isPeriodic = false): Promise<boolean> {
     try {
-      await (this.#settings.enableAutoCommit ? this.commit() : this.#last);
+      await (this.#settings.enableAutoCommit ? this.commit() : this.#allSettled);
       return true;
     } catch (thrown) {
       const about = { group: this.#settings.groupId, reason: messageOf(thrown) };
@@ -102,16 +102,16 @@ export class Commits {
 
   stop(): void {
     this.#interval?.cancel();
-    this.#soon?.cancel();
-    this.#soon = undefined;
+    this.#earlyCommitTimer?.cancel();
+    this.#earlyCommitTimer = undefined;
   }
 
   /** Commits before the interval is over. */
   soon(delayMs = 0): void {
     const { connection } = this.#parts;
     if (connection.isClosed) return;
-    this.#soon ??= connection.platform.timers.after(delayMs, () => {
-      this.#soon = undefined;
+    this.#earlyCommitTimer ??= connection.platform.timers.after(delayMs, () => {
+      this.#earlyCommitTimer = undefined;
       this.#inBackground();
     });
   }
@@ -131,7 +131,7 @@ export class Commits {
     if (this.#parts.member().mayCommit) detach(this.#parts.connection.platform.timers, this.finished(true));
   }
 
-  #next(): void {
+  #sendNext(): void {
     this.#renew();
     const commit = this.#queue.begin();
     if (commit === undefined) return;
@@ -144,10 +144,14 @@ export class Commits {
           () => callers.map(({ resolve }) => resolve()),
           (thrown: unknown) => callers.map(({ reject }) => reject(thrown)),
         )
-        .then(() => this.#next()),
+        .then(() => this.#sendNext()),
     );
   }
 
+  /**
+   * Sends one commit. Each attempt leaves out the partitions that the member has lost since. If the application chose the offsets, it
+   * rejects when any was left out.
+   */
   async #send(commit: Commit, context: TraceContext | undefined): Promise<void> {
     const { connection, assignment, coordinator, member, changed, tracing } = this.#parts;
     let sent = 0;

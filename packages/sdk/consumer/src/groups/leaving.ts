@@ -13,10 +13,10 @@ export class Leaving {
   readonly #connection: Connection;
   readonly #coordinator: CoordinatorCalls;
   readonly #request: JoinRequest;
-  readonly #limit: Timer;
+  readonly #timeoutTimer: Timer;
   #resolve: () => void = () => undefined;
   #stream: RpcStream<JoinRequest> | undefined;
-  #pause: Timer | undefined;
+  #retryTimer: Timer | undefined;
   #attempts = 0;
   #isOver = false;
 
@@ -27,7 +27,7 @@ export class Leaving {
     this.done = new Promise((resolve) => {
       this.#resolve = resolve;
     });
-    this.#limit = connection.platform.timers.after(timeoutMs, () => this.cancel());
+    this.#timeoutTimer = connection.platform.timers.after(timeoutMs, () => this.cancel());
     this.#attempt();
   }
 
@@ -46,7 +46,7 @@ export class Leaving {
     const failed = (): void => {
       if (this.#stream !== stream) return;
       this.#coordinator.lost();
-      this.#again();
+      this.#retryLater();
     };
     const stream: RpcStream<JoinRequest> = channels.to(address).open(
       membershipService.join,
@@ -54,7 +54,7 @@ export class Leaving {
         message: (response) => {
           if (this.#stream !== stream) return;
           if (response.coordinator !== undefined) this.#coordinator.moved(address, response.coordinator);
-          if (mustRepeat(response)) this.#again();
+          if (mustRepeat(response)) this.#retryLater();
           else this.#finish();
         },
         drained: () => undefined,
@@ -68,19 +68,19 @@ export class Leaving {
     stream.end();
   }
 
-  #again(): void {
+  #retryLater(): void {
     this.#stream = undefined;
     if (this.#isOver) return;
     this.#attempts += 1;
     const pauseMs = retryPauseMs(this.#connection, this.#attempts);
-    this.#pause = this.#connection.platform.timers.after(pauseMs, () => this.#attempt());
+    this.#retryTimer = this.#connection.platform.timers.after(pauseMs, () => this.#attempt());
   }
 
   #finish(): void {
     this.#isOver = true;
     this.#stream = undefined;
-    this.#limit.cancel();
-    this.#pause?.cancel();
+    this.#timeoutTimer.cancel();
+    this.#retryTimer?.cancel();
     this.#resolve();
   }
 }

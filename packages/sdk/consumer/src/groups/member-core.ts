@@ -74,6 +74,7 @@ const none: Partitions = new Map();
 export class MemberCore {
   #phase: 'outside' | 'member' | 'stalled' | 'refused' | 'leaving' = 'outside';
   #epoch = 0;
+  /** The number of the coordinator's last assignment on this stream; 0 if there is none. */
   #assignment = 0;
   #held: Partitions = none;
   /**
@@ -200,7 +201,9 @@ export class MemberCore {
     return [...(tells ? [{ kind: 'send' } as const] : []), ...this.#reconcile()];
   }
 
-  /** The next step towards the assignment. */
+  /**
+   * Starts the next step towards the assignment, unless one is running: report lost partitions, release surplus ones, then take new ones.
+   */
   #reconcile(): readonly MemberEffect[] {
     if (this.#work !== undefined) return [];
     if (this.#isLost) return this.#held.size > 0 ? this.#begin('lose', [...this.#held.values()]) : this.#lostAll();

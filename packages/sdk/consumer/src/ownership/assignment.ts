@@ -1,4 +1,8 @@
-/** The ownerships of a consumer, without I/O. A partition has at most one that has not ended. */
+/**
+ * Tracks the partitions that a consumer owns, without I/O. An *ownership* is one continuous period in which the consumer has a partition.
+ * If the partition is lost and assigned again, a new one begins, so that late work from the old one cannot affect it.
+ * A partition has at most one current ownership. Its `terms` are set if the group assigned it, and undefined if the application did.
+ */
 import { InvalidStateError } from '@ottla/client-core';
 import type { ReaderPorts } from '../fetching/partition-reader.ts';
 import { PartitionState } from '../fetching/partition-state.ts';

@@ -69,7 +69,7 @@ export class CommitQueue {
   end(outcome: 'stored' | 'unknownTopic' | 'failed' | 'refused'): void {
     const isChosen = this.#inFlight?.isChosen === true;
     for (const { position, owner } of this.#owned()) {
-      // The coordinator may not know a new topic yet, so a start is committed again.
+      // The coordinator may not know a new topic yet, so a starting position stays uncommitted and is sent again.
       const isSettled = outcome === 'unknownTopic' && !isChosen && owner?.awaitsCommit === false;
       if (outcome === 'stored' || isSettled) owner?.committed(position.offset, isChosen);
       else if (outcome === 'refused' && !isChosen) owner?.commitRefused();

@@ -31,7 +31,7 @@ export class RunBudget {
     return this.#openBytes < this.#prefetchBytes();
   }
 
-  /** A take begins. */
+  /** Recounts the bytes in use. Call it at the start of each take: one pass that moves records from the buffers into the run. */
   measure(owners: readonly Ownership[]): this {
     this.#partitions = owners.length;
     this.#pendingBytes = 0;

@@ -1,4 +1,4 @@
-/** Decides what follows a failed call, and reports it. */
+/** Decides what happens after a handler of `run` has thrown, and reports the failure to `onError` or the log. */
 import { chanceOf, type LogFields } from '@ottla/base';
 import {
   type ClientPlatform,
@@ -35,7 +35,11 @@ export class Failures<Key, Value> {
     this.#queues = queues;
   }
 
-  /** Gives the records back to their queues. `ending` is set if the run has failed already, so that no further call starts. */
+  /**
+   * Puts the records of a failed call back into their queues. The first rule that fits applies: postpone them after a `RetryLaterError`,
+   * split a batch, retry after a backoff, dead-letter the record, or stop the run. A unit with a `death` is waiting for its dead letter.
+   * `ending` is set if the run has already failed, so that no further call starts.
+   */
   failed(
     call: Call<Key, Value>,
     thrown: unknown,
@@ -44,7 +48,7 @@ export class Failures<Key, Value> {
     const { attempts, backoff, deadLetterTopic, mayPostpone, mayRepeat } = this.#settings;
     const { counts, platform } = this.#parts;
     const unit = firstUnitOf(call);
-    if (unit.death !== undefined) return this.#notStored(call, thrown);
+    if (unit.death !== undefined) return this.#deadLetterFailed(call, thrown);
     const postponementMs = mayPostpone ? postponementMsOf(thrown) : undefined;
     if (postponementMs !== undefined) {
       counts.postponed += 1;
@@ -104,7 +108,7 @@ export class Failures<Key, Value> {
   }
 
   /** Only the write is repeated, not the handler. An outage of the cluster does not end the run, but a missing permission does. */
-  #notStored(call: Call<Key, Value>, thrown: unknown): 'continue' | 'stop' {
+  #deadLetterFailed(call: Call<Key, Value>, thrown: unknown): 'continue' | 'stop' {
     const isPassing = thrown instanceof OttlaClientError && thrown.retriable;
     this.#queues.repeat(call, deadLetterRetryMs);
     this.#parts.platform.logger[isPassing ? 'warn' : 'error']('consumer.dead_letter.failed', {

@@ -1,4 +1,7 @@
-/** Moves records from the buffers into the queues, as far as the bounds on memory allow. */
+/**
+ * Moves fetched records into the work queues of `run`, as far as the memory bounds allow. One such pass is a *take*. Records are queued in
+ * *units*: single records for `eachRecord`, and otherwise all that were taken from one partition.
+ */
 import type { Clock } from '@ottla/base';
 import { DeserializationError, murmur2 } from '@ottla/client-core';
 import { runRefillShare, unitsOfPartitionMin, unitsOpenMax } from '../limits.ts';

@@ -148,8 +148,8 @@ export class RecordRunner<Key, Value> implements ActiveRun {
   }
 
   /**
-   * The check comes last, because the application skips the record that the error names. While the handlers end or the commit is under
-   * way, the partition can be paused, get another position, or move.
+   * Waits for the handlers and commits, then returns whether the unreadable record is still next. It must be, because the application skips
+   * the record that the error names. During the wait, the partition can be paused, get another position, or move.
    */
   async #endsAtUnreadable(): Promise<boolean> {
     const { source, commitFinished } = this.#parts;
@@ -164,10 +164,11 @@ export class RecordRunner<Key, Value> implements ActiveRun {
     while (this.calls.length > 0 && !this.#parts.isAbandoned()) await this.#parts.source.arrival();
   }
 
+  /** Starts calls from the queues while records are ready and `concurrency` allows. */
   #start(): void {
     const { source, beforeStart, platform } = this.#parts;
     const { kind } = this.#settings;
-    // After `close`, the ownerships start only their gaps.
+    // After `close`, a waiting record still starts if a later one of its partition has, so that both can be committed.
     while (this.#failure === undefined && (source.isClosed || !source.isStopped) && this.#hasSlot) {
       if (!this.#queues.hasReady) return;
       beforeStart();
@@ -180,7 +181,7 @@ export class RecordRunner<Key, Value> implements ActiveRun {
     }
   }
 
-  /** A handler that returns nothing costs no promise. */
+  /** Runs the handler, or stores a dead letter, and passes the result to `#done`. A handler that returns nothing costs no promise. */
   #handle(call: Call<Key, Value>): void {
     const { deadLetters, platform, source } = this.#parts;
     const { kind, handle } = this.#settings;

@@ -67,7 +67,7 @@ interface Sent {
 export class Caller {
   readonly connection: Connection;
   readonly streams: NodeStreams;
-  readonly #name: string;
+  readonly #requestIdPrefix: string;
   #requests = 0;
   #isClosed = false;
 
@@ -75,13 +75,15 @@ export class Caller {
     this.connection = connection;
     this.streams = new NodeStreams(connection, servers);
     const { randomness } = connection.platform;
-    this.#name = [randomness.uint32(), randomness.uint32(), randomness.uint32()].map((n) => n.toString(36)).join('-');
+    this.#requestIdPrefix = [randomness.uint32(), randomness.uint32(), randomness.uint32()]
+      .map((n) => n.toString(36))
+      .join('-');
   }
 
   /** A unique request id. */
   newRequestId(): string {
     this.#requests += 1;
-    return `${this.#name}-${this.#requests}`;
+    return `${this.#requestIdPrefix}-${this.#requests}`;
   }
 
   /**
@@ -130,7 +132,7 @@ export class Caller {
     const { stream, sentMs, end } = await this.#send(ask, options, untilMs);
     options.signal?.throwIfAborted();
     if (end.kind === 'failed') {
-      if (stream !== undefined) this.#evaluate(stream, end);
+      if (stream !== undefined) this.#leaveIfFailing(stream, end);
       return {
         kind: 'failed',
         failure: { kind: 'call', error: end.error, sent: end.sent },
@@ -148,7 +150,7 @@ export class Caller {
   }
 
   /** Decides from a failure whether to leave the node. */
-  #evaluate(stream: NodeStream, { error, sent }: Extract<StreamEnd, { kind: 'failed' }>): void {
+  #leaveIfFailing(stream: NodeStream, { error, sent }: Extract<StreamEnd, { kind: 'failed' }>): void {
     if (error.code === 'deadlineExceeded') this.streams.suspect(stream);
     // Too many requests of this client are in flight. Another node would not change that.
     else if (sent || error.code !== 'resourceExhausted') this.streams.leave(stream);

@@ -21,9 +21,9 @@ export class NodeStream {
   readonly probed: Promise<DescribeClusterResponse | RpcError>;
   readonly #stream: RequestStream<CallRequest, CallResponse>;
   #isRetired = false;
-  #servedMs = -Infinity;
+  #lastServedMs = -Infinity;
   /** When the first request was sent that has been refused since the last success. */
-  #refusedMs: number | undefined;
+  #refusingSinceMs: number | undefined;
 
   /** `over` is called when the node is gone or shutting down. */
   constructor(connection: Connection, server: ServerAddress, over: (stream: NodeStream) => void) {
@@ -61,8 +61,8 @@ export class NodeStream {
 
   /** The node completed a request that requires the metadata leader. */
   served(nowMs: number): void {
-    this.#servedMs = nowMs;
-    this.#refusedMs = undefined;
+    this.#lastServedMs = nowMs;
+    this.#refusingSinceMs = undefined;
   }
 
   /**
@@ -70,8 +70,8 @@ export class NodeStream {
    * the metadata leader.
    */
   refused(askedMs: number): number {
-    this.#refusedMs ??= Math.max(askedMs, this.#servedMs);
-    return this.#refusedMs;
+    this.#refusingSinceMs ??= Math.max(askedMs, this.#lastServedMs);
+    return this.#refusingSinceMs;
   }
 
   /** No further requests are sent here. Those in flight may complete. */

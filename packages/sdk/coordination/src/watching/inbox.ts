@@ -6,7 +6,7 @@ export class Inbox<Message> implements RpcStreamHandler<Message> {
   readonly #messages: Message[] = [];
   #stream: Pick<RpcStream<unknown>, 'pause' | 'resume'> | undefined;
   #isPaused = false;
-  #over: RpcError | undefined;
+  #endError: RpcError | undefined;
   #waiting: { readonly resolve: (message: Message) => void; readonly reject: (error: RpcError) => void } | undefined;
 
   /** Sets the stream to pause. */
@@ -18,10 +18,10 @@ export class Inbox<Message> implements RpcStreamHandler<Message> {
   next(): Promise<Message> {
     const message = this.#messages.shift();
     if (message !== undefined) {
-      this.#evaluate();
+      this.#pauseOrResume();
       return Promise.resolve(message);
     }
-    if (this.#over !== undefined) return Promise.reject(this.#over);
+    if (this.#endError !== undefined) return Promise.reject(this.#endError);
     return new Promise((resolve, reject) => {
       this.#waiting = { resolve, reject };
     });
@@ -35,7 +35,7 @@ export class Inbox<Message> implements RpcStreamHandler<Message> {
       return;
     }
     this.#messages.push(message);
-    this.#evaluate();
+    this.#pauseOrResume();
   }
 
   drained(): void {
@@ -47,13 +47,13 @@ export class Inbox<Message> implements RpcStreamHandler<Message> {
   }
 
   failed(error: RpcError): void {
-    this.#over ??= error;
+    this.#endError ??= error;
     const waiting = this.#waiting;
     this.#waiting = undefined;
     waiting?.reject(error);
   }
 
-  #evaluate(): void {
+  #pauseOrResume(): void {
     const hold = this.#messages.length >= watchMessagesMax || (this.#isPaused && this.#messages.length > 0);
     if (hold === this.#isPaused) return;
     this.#isPaused = hold;

@@ -1,4 +1,4 @@
-/** The waiters for records in batches: one promise for a single record, or one for many records. */
+/** Settles the promises of `send` (one record) and `sendMany` (many records) when their batches are stored or fail. */
 import { type OttlaClientError } from '@ottla/client-core';
 import type { RecordMetadata, SentMany, SentRange } from '../record.ts';
 import { type BatchResult, type BatchWaiter, offsetOf } from './pending-batch.ts';

@@ -40,6 +40,7 @@ interface NodeRequests {
   requestsLeft: number;
 }
 
+/** Packs the batches that may be sent now into requests for their leaders, within `maxRequestSize` and `maxInFlight`. */
 export function collect(active: Iterable<PartitionQueue>, view: ClusterView, options: CollectOptions): Collecting {
   const round = new Round(view, options);
   // Each pass takes one batch of each partition, the oldest first. So a partition with a backlog cannot use up the requests.

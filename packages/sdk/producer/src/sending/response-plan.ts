@@ -43,7 +43,9 @@ const epochLost: ReadonlySet<number> = new Set([
 
 const tooLarge: ReadonlySet<number> = new Set([ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.RECORD_LIST_TOO_LARGE]);
 
-/** Without a `failure`, the records of the partition were stored. */
+/**
+ * Splits an oversized batch, handles errors of sequence and epoch, and leaves the rest to `planRetry`. No `failure` means it was stored.
+ */
 export function planResponse(failure: Failure | undefined, state: ResponseState): ResponsePlan {
   if (failure === undefined) return { kind: 'stored' };
   if (isTooLarge(failure) && state.recordCount > 1 && !state.mayHaveTakenEffect && state.leftMs > 0)

@@ -35,13 +35,13 @@ export class CoordinatorLink {
   #target:
     | { readonly address: ServerAddress; readonly stream: RequestStream<TransactRequest, TransactResponse> }
     | undefined;
-  #turn: number;
+  #nodeRotation: number;
 
   constructor(connection: Connection, metadata: MetadataView, timeoutMs: number) {
     this.#connection = connection;
     this.#metadata = metadata;
     this.#timeoutMs = timeoutMs;
-    this.#turn = connection.platform.randomness.uint32();
+    this.#nodeRotation = connection.platform.randomness.uint32();
   }
 
   /** Repeats the request while that can help, for at most the timeout. Rejects with a client error. */
@@ -101,8 +101,8 @@ export class CoordinatorLink {
 
   #anyNode(): ServerAddress {
     const servers = [...this.#metadata.view.nodes.values(), ...this.#connection.settings.bootstrapServers];
-    this.#turn += 1;
-    return servers[this.#turn % servers.length] as ServerAddress;
+    this.#nodeRotation += 1;
+    return servers[this.#nodeRotation % servers.length] as ServerAddress;
   }
 
   #connect(address: ServerAddress) {
