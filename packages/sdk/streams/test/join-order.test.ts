@@ -335,3 +335,17 @@ test('a stream that is also half of a join of tables still waits for the rows of
 
   expect(resultsOf(simulation)).toEqual(['x+tea@5']);
 });
+
+test('an old record finds a version that has expired without a later record of its table', () => {
+  const topology = new Topology();
+  const prices = topology.table('prices', { ttlMs: 100, historyMs: 1_000 });
+  topology.table('stock').join(prices, pair);
+  topology.stream('orders').leftJoin(prices, pair).to('out');
+  const driver = new TestDriver(topology);
+
+  driver.write('prices', { key: 'tea', value: '3', timestamp: 0 });
+  driver.write('stock', { key: 'tea', value: '1', timestamp: 200 });
+  driver.write('orders', { key: 'tea', value: 'x', timestamp: 50 });
+
+  expect(textsOf(driver)).toEqual(['tea=x+3']);
+});

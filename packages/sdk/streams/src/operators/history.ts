@@ -87,6 +87,8 @@ export class History {
     const { table } = this.#settings;
     const id = prefixOf(table.key.pack(key)) + timeId(timestamp);
     this.#versions.put(id, [value === null || table.value === anyValue ? value : table.value.pack(value)], timestamp);
+    // A row may expire without a record. `rowAt` must know that it has changed since.
+    this.#versions.observe(endMs);
     this.#versions.schedule(Math.min(endMs, this.#task.horizonMs), `v${id}`);
   }
 
