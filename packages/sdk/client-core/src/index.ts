@@ -51,6 +51,7 @@ export * from './parts/transactional-writer.ts';
 export * from './platform.ts';
 export * from './retry/retry-plan.ts';
 export * from './running-node.ts';
+export * from './serialization/client-serdes.ts';
 export * from './serialization/copy-bytes.ts';
 export * from './serialization/serdes.ts';
 export * from './serialization/serializer.ts';

@@ -5,6 +5,7 @@ import {
   type DeserializerContext,
   type Duration,
   type FinishSerializing,
+  followClient,
   InvalidOptionError,
   InvalidStateError,
   platformOf,
@@ -76,6 +77,7 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
     this.#options = options;
     const { registry } = options;
     this.#registry = typeof registry === 'object' ? registry : new SchemaRegistry({ url: registry });
+    if (registry === undefined) followClient<SchemaSerde<Value>>(this, (client) => this.#forClient(client));
   }
 
   /** Returns this serializer with the given registry, unless its options already specify one. */
@@ -84,12 +86,11 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
   }
 
   /**
-   * Producers and consumers call this. Without the `registry` option, it returns this serializer with the registry of their client.
+   * Without the `registry` option, producers and consumers get this serializer with the registry of their client.
    * Otherwise, records for a remote cluster could get the schema ids of a node that happens to run on this machine.
    */
-  forClient(options: ClientOptions<Duration>): SchemaSerde<Value> {
+  #forClient(options: ClientOptions<Duration>): SchemaSerde<Value> {
     const { client } = options;
-    if (this.#options.registry !== undefined) return this;
     if (client === undefined) {
       refuseOtherCluster(options);
       return this;

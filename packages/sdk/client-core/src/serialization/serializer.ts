@@ -1,8 +1,5 @@
 /** Converts keys and values to bytes and back. */
 
-import type { Duration } from '../arguments/duration.ts';
-import type { ClientOptions } from '../options/options.ts';
-
 /** The part of a record that is converted. */
 export type RecordPart = 'key' | 'value';
 
@@ -62,14 +59,3 @@ export interface Deserializer<Value> {
 
 /** A serializer and a deserializer in one object. */
 export interface Serde<Value> extends Serializer<Value>, Deserializer<Value> {}
-
-/** A serializer that needs a service of the cluster, such as the Schema Registry, and was not told where that is. */
-export interface FollowsClient<Self> {
-  /** Throws an `InvalidOptionError` if the options do not show where the service is. */
-  forClient(options: ClientOptions<Duration>): Self;
-}
-
-/** The serializer or deserializer that a client with these options must use in place of the given one. */
-export function serdeFor<Given>(given: Given, options: ClientOptions<Duration>): Given {
-  return (given as Partial<FollowsClient<Given>> | undefined)?.forClient?.(options) ?? given;
-}
