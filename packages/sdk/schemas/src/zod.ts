@@ -107,8 +107,8 @@ export function explainOpenObject(thrown: unknown, subject: string, vendor: stri
   if (!(thrown instanceof RegistryError) || thrown.status !== 409) throw thrown;
   const object = vendor === 'zod' ? 'z.object()' : 'An object';
   throw new RegistryError(
-    `the subject ${subject} refuses the change. ${object} allows unknown keys, so earlier records could have any value under a new name. ` +
-      `If you only add or remove optional fields, run "ottla schema compatibility ${subject} --policy lenient" once. The registry said: ${thrown.message}`,
+    `the subject ${subject} refuses the change: ${thrown.message.replace(/\.?$/, '.')} ${object} allows unknown keys, so earlier records could have any value under a new name. ` +
+      `If you only add or remove optional fields, run "ottla schema compatibility ${subject} --policy lenient" once.`,
     thrown.status,
     thrown.errorCode,
   );

@@ -13,6 +13,7 @@
 import { type ChannelCredentials, credentials } from '@grpc/grpc-js';
 import { type Clock, NetworkError, nextMultipleMs, type Timer, type Timers } from '@ottla/base';
 import { checksPerSilence, closingMsMax, firstDataMsMax } from '../limits.ts';
+import { silenceOutcome } from './status.ts';
 
 /** The socket of a connection, as the library passes it. */
 type Socket = Parameters<ReturnType<ChannelCredentials['_createSecureConnector']>['connect']>[0];
@@ -183,7 +184,7 @@ function drop(socket: Socket, silenceMs: number): void {
   const error = new Error(
     socket.bytesRead === 0
       ? `${address} accepted the connection, but sent nothing for ${silenceMs} ms`
-      : `${address} sent nothing for ${silenceMs} ms, so the connection was closed. Whether the request took effect is unknown.`,
+      : `${address} sent nothing for ${silenceMs} ms, so the connection was closed. ${silenceOutcome}`,
   );
   // With this code the library treats the error as a lost connection, not as a bug.
   socket.destroy(Object.assign(error, { code: 'ETIMEDOUT' }));

@@ -11,6 +11,9 @@ export const errorNameKey = 'ottla-error-name';
 /** Marks a status that a node has sent, and not the library or a proxy. The value is `RpcError.reason`, or `other`. */
 const reasonKey = 'ottla-error-reason';
 
+/** Ends the error of a connection that went silent. The library passes that error on only as text, so this marks it. */
+export const silenceOutcome = 'Whether the request took effect is unknown.';
+
 const grpcStatus: Readonly<Record<RpcStatusName, status>> = {
   cancelled: status.CANCELLED,
   unknown: status.UNKNOWN,
@@ -125,6 +128,7 @@ const reasonPatterns: readonly (readonly [UnreachedReason, RegExp])[] = [
 
 function connectionError(about: string, details: string, tlsFault: string | undefined): RpcError {
   const isUnprocessed = unprocessed.test(details);
+  if (details.endsWith(silenceOutcome)) return new RpcError('unavailable', details, { isUnprocessed });
   if (details === streamRefused) {
     const message = `${about} was refused before it began; the node is probably stopping`;
     return new RpcError('unavailable', message, { isUnprocessed });
