@@ -1,6 +1,7 @@
 /**
  * One run from one seed: a node and its clients, first with faults and then without, and finally the checks. The run
- * depends on nothing but the seed.
+ * depends on nothing but the seed, from which it draws its configuration (the *swarm*). The *nemesis* injects faults, and a *plant*
+ * is a deliberate bug that the checks must find.
  *
  *   safety phase (faults) ─▶ end of faults ─▶ recovery (every producer gets acknowledgements) ─▶ drain ─▶ final read
  *     ─▶ power loss ─▶ final read again ─▶ checkers
@@ -191,7 +192,7 @@ class Simulation {
     this.#control.report({ invariant: 'liveness', message });
   }
 
-  /** Each running producer got an acknowledgement since then, and the whole run had enough traffic. */
+  /** Whether each running producer has more acknowledgements than in `before`, and the whole run had enough traffic. */
   #isServed(before: ReadonlyMap<string, number>): boolean {
     const now = this.#clients.acknowledged();
     const isEach = [...before].every(([name, count]) => (now.get(name) ?? 0) > count);

@@ -1,4 +1,4 @@
-/** What happens to the machines of a cluster that repairs itself: they die, stay away, join and fill up. Nobody moves a replica. */
+/** Picks a *fate* for random machines: they die, stay away, join, fill up or are cordoned. Only the balancer moves replicas. */
 import type { BrokerId, PartitionIndex } from '@ottla/base';
 import { completeReplicas, type MetadataCommand, type MetadataImage } from '@ottla/metadata-core';
 import { foundersCount, type Member } from '../cluster/cluster.ts';
@@ -54,7 +54,7 @@ export class Fates {
     const { cluster, note, history } = this.#options;
     const spare = cluster.spares.find((one) => !this.#joined.has(one));
     const isPossible = fate === 'joins' ? spare !== undefined : fate !== 'dies' || this.#mayDie(member);
-    // Other faults need a victim.
+    // Keep at least one member, because the other faults pick their victims among the members.
     const isLast = cluster.members.length === 1 && (fate === 'dies' || fate === 'stays away');
     if (!isPossible || isLast) return;
     note(`${fate === 'joins' ? spare?.host : member.host} ${fate}`);
@@ -88,8 +88,8 @@ export class Fates {
   }
 
   /**
-   * `min.insync.replicas=2` promises two copies (docs/operations/durability.md). A third replica can leave the ISR at any time without
-   * becoming eligible, so the cluster must first have stopped to rely on an earlier dead machine.
+   * Whether each partition that has a complete replica on this machine has another, and none on a machine that died earlier.
+   * `min.insync.replicas=2` promises only two copies (docs/operations/durability.md), so a partition survives one loss at a time.
    */
   #isDispensable(member: Member): boolean {
     const image = newestImage(this.#options.cluster.all);
@@ -108,7 +108,7 @@ export class Fates {
     this.#pending.push(pause(chance.between(awayMs / 2, 3 * awayMs)).then(() => this.#start(member)));
   }
 
-  /** Other faults no longer stop or start the machine. */
+  /** Takes the machine out of `cluster.members`, so that other faults leave it alone, and waits until its node runs. */
   async #withdraw(member: Member): Promise<void> {
     const { cluster, crashes } = this.#options;
     cluster.retire(member);

@@ -1,4 +1,4 @@
-/** The rules for each move of the balancer, checked against the history of the metadata and not against the planner. */
+/** Checks that the balancer's moves do no harm. It compares successive metadata images, and does not rely on the planner. */
 import type { BrokerId, TopicId } from '@ottla/base';
 import {
   ConfigResourceType,
@@ -52,6 +52,7 @@ export class NoHarm implements ClusterInvariant {
       }
   }
 
+  /** Tracks how long each broker is away, checks each partition that has changed, and checks the limit on concurrent moves. */
   inspect(view: ClusterView): void {
     const nowMs = this.#nowMs();
     const earliestMs = this.#lastFullInspectionMs;
@@ -96,6 +97,7 @@ export class NoHarm implements ClusterInvariant {
       if (nowMs - sinceMs >= awayMs - 2 * clusterSampleEveryMs) this.#everLostBrokers.add(id);
   }
 
+  /** Checks one change of a partition: it keeps the replica count and the ISR size, and a move that it begins is allowed. */
   #check(
     { topicId, topicName, index, before, after }: PartitionChange,
     earlier: MetadataImage,
@@ -113,8 +115,8 @@ export class NoHarm implements ClusterInvariant {
     if (!mayHaveFailed && hasMoveReducedIsr(before, after, lagging))
       violate('INV-BALANCE-1', `the end of a move has reduced the ISR ${before.isr.join()} to ${after.isr.join()}`);
     // A topic with the default replication factor gets three replicas ("When the cluster grows" in docs/operations/durability.md).
-    const grows = after.reassignment?.origin === 'growth' && countOf(after) > countOf(before);
-    if (countOf(after) !== countOf(before) && !grows)
+    const grows = after.reassignment?.origin === 'growth' && targetReplicaCount(after) > targetReplicaCount(before);
+    if (targetReplicaCount(after) !== targetReplicaCount(before) && !grows)
       violate('INV-BALANCE-1', `the replicas are ${after.replicas.join()} now`);
     const { origin, adding = [], removing = [] } = after.reassignment ?? {};
     if (origin === undefined || origin === 'hand' || origin === 'growth' || before.reassignment !== undefined) return;
@@ -150,7 +152,7 @@ function stateKey(topicId: TopicId, index: number, { partitionEpoch }: Partition
   return `${topicId}-${index}@${partitionEpoch}`;
 }
 
-function countOf({ replicas, reassignment }: PartitionState): number {
+function targetReplicaCount({ replicas, reassignment }: PartitionState): number {
   return replicas.length - (reassignment?.removing.length ?? 0);
 }
 

@@ -1,4 +1,4 @@
-/** Planted bugs of the balancer. Each changes what the planner sees or what it returns. */
+/** Plants (deliberate bugs that the checks must find) for the balancer. Each changes the planner's input or its result. */
 import type { BrokerId } from '@ottla/base';
 import {
   type BalancerInput,
@@ -11,7 +11,7 @@ import type { ClusterPlant } from '../cluster/plants/cluster-plant.ts';
 import { noHandOver } from '../cluster/plants/hand-over-plants.ts';
 import { undisturbed } from './workload.ts';
 
-function seeing(change: (input: BalancerInput) => Partial<BalancerInput>): BalancerPlanner {
+function plannerWithInput(change: (input: BalancerInput) => Partial<BalancerInput>): BalancerPlanner {
   return (input) => planRound({ ...input, ...change(input) });
 }
 
@@ -20,31 +20,33 @@ export const balancerPlants: readonly ClusterPlant[] = [
     name: 'hasty-repair',
     mistake: 'A broker counts as lost as soon as it is out of service (FAULT-303).',
     swarm: {},
-    planner: seeing(({ observed }) => ({ observed: { ...observed, awayMsOf: () => Number.MAX_SAFE_INTEGER } })),
+    planner: plannerWithInput(({ observed }) => ({
+      observed: { ...observed, awayMsOf: () => Number.MAX_SAFE_INTEGER },
+    })),
   },
   {
     name: 'missed-loss',
     mistake: 'The loss of a broker is never noticed (FAULT-312).',
     swarm: {},
-    planner: seeing(({ observed }) => ({ observed: { ...observed, awayMsOf: () => 0 } })),
+    planner: plannerWithInput(({ observed }) => ({ observed: { ...observed, awayMsOf: () => 0 } })),
   },
   {
     name: 'unlimited-moves',
     mistake: 'All moves of a plan begin at once.',
     swarm: {},
-    planner: seeing(({ settings }) => ({ settings: { ...settings, movesMax: 100 } })),
+    planner: plannerWithInput(({ settings }) => ({ settings: { ...settings, movesMax: 100 } })),
   },
   {
     name: 'manual-placement-ignored',
     mistake: 'Partitions that were placed by hand are moved like all others.',
     swarm: {},
-    planner: seeing(({ image }) => ({ image: withoutManualPlacement(image) })),
+    planner: plannerWithInput(({ image }) => ({ image: withoutManualPlacement(image) })),
   },
   {
     name: 'disks-ignored',
     mistake: 'A full volume is neither relieved nor named.',
     swarm: {},
-    planner: seeing(({ settings }) => ({ settings: { ...settings, diskPercentMax: 100 } })),
+    planner: plannerWithInput(({ settings }) => ({ settings: { ...settings, diskPercentMax: 100 } })),
   },
   {
     name: 'restless-balancer',

@@ -22,7 +22,7 @@ const intervalMs = 400;
 /** Longer than a broker may be away, so that no late repair can follow. */
 const restMs = awayMs + intervalMs;
 
-/** A run without faults, in which machines only join. Its many records with acks=1 meet the moves of leaders. */
+/** A run without faults, in which machines only join. Many records are written with acks=1 while leaders move. */
 export const undisturbed: Partial<ClusterSwarm> = {
   faults: [],
   safetyMs: 3500,
@@ -53,7 +53,7 @@ export class BalancerWorkload implements ClusterExtension {
     this.#movesMax = chance.pick([1, 3, 6]);
   }
 
-  /** Errors of disks are left out: together with a machine that dies, they can destroy all copies of a record. */
+  /** Overrides the drawn configuration with spare nodes and a fast balancer. No disk errors: with a dead machine, they lose records. */
   swarm(drawn: ClusterSwarm): Partial<ClusterSwarm> {
     const chance = this.#chance;
     const faults = drawn.faults.filter((fault) => fault !== 'disk-error' && fault !== 'full-disk');
@@ -92,6 +92,7 @@ export class BalancerWorkload implements ClusterExtension {
 
   start(): void {}
 
+  /** Runs during the faults: lets machines die, leave, join and fill up (`Fates`), and starts to check the moves (`NoHarm`). */
   operate(options: MembershipOptions, nowMs: () => number): Promise<void> {
     this.#options = options;
     this.#noHarm = new NoHarm(this.#movesMax, nowMs);
@@ -110,6 +111,7 @@ export class BalancerWorkload implements ClusterExtension {
 
   healed(): void {}
 
+  /** Waits for full replication, fills one volume to 86%, and checks that the balancer relieves or reports it and then stops moving. */
   async settle(control: RunControl, view: ClusterView): Promise<void> {
     const [options, noHarm] = [this.#options, this.#noHarm];
     if (options === undefined || noHarm === undefined) return;
@@ -125,19 +127,19 @@ export class BalancerWorkload implements ClusterExtension {
       if (!(await control.until(clusterRecoverWithinMs, recoveryCheckMs, isReached)))
         control.report({ invariant, message: `${problemOf()}; the balancer says: ${statusOf(members)?.summary}` });
     };
-    await waitUntilSolved('fully-replicated', () => incomplete(members));
+    await waitUntilSolved('fully-replicated', () => findUnderReplicated(members));
     const { machine, host } = options.chance.pick(members);
     // A volume that shrinks is a fault: a copy to it may just have begun, and fail.
     if (options.swarm.faults.length > 0) machine.disk.capacityBytes = Math.ceil(machine.disk.usedBytes / 0.86);
-    const calm = new Calm(members, noHarm, () => control.time.elapsedMs);
-    await waitUntilSolved('INV-BALANCE-2', () => calm.problem(control) ?? incomplete(members));
+    const restWatcher = new RestWatcher(members, noHarm, () => control.time.elapsedMs);
+    await waitUntilSolved('INV-BALANCE-2', () => restWatcher.problem(control) ?? findUnderReplicated(members));
     timer.cancel();
-    const isNamed = statusOf(members)?.obstacles.some(({ reason }) => reason === 'disk') === true;
+    const isDiskReported = statusOf(members)?.obstacles.some(({ reason }) => reason === 'disk') === true;
     const percent = (100 * machine.disk.usedBytes) / machine.disk.capacityBytes;
-    if (percent > 0) view.history.tally.add(isNamed ? 'full disk named' : 'full disk relieved');
-    if (percent > 80 && !isNamed)
+    if (percent > 0) view.history.tally.add(isDiskReported ? 'full disk named' : 'full disk relieved');
+    if (percent > 80 && !isDiskReported)
       control.report({ invariant: 'disks-relieved', message: `${host} is ${percent} % full` });
-    // The power losses that follow would begin new moves during the comparison of the replicas.
+    // Pause the balancer. Otherwise the power losses that follow would begin new moves while the replicas are compared.
     await control.within(
       clusterRecoverWithinMs,
       'pause',
@@ -155,7 +157,7 @@ export class BalancerWorkload implements ClusterExtension {
 }
 
 /** The first partition of any topic whose replicas are not all in sync on living nodes. */
-function incomplete(members: readonly Member[]): string | undefined {
+function findUnderReplicated(members: readonly Member[]): string | undefined {
   for (const { name, partitions } of newestMetadata(members)?.image().topics.values() ?? []) {
     for (const [index, { replicas, isr, reassignment }] of partitions.entries()) {
       const isWhole = replicas.every((id) => isr.includes(id) && members.some((member) => member.id === id));
@@ -177,7 +179,7 @@ function statusOf(members: readonly Member[]): BalancerStatus | undefined {
  * For example, a replica that moves away also frees its compacted segments that wait for their deletion, and the next report shows room
  * for a share. So the rest begins when no disk has changed for as long as a report and a plan take, and that plan has no move.
  */
-class Calm {
+class RestWatcher {
   readonly #members: readonly Member[];
   readonly #noHarm: NoHarm;
   readonly #nowMs: () => number;

@@ -1,4 +1,4 @@
-/** Shares the time of a campaign among its subjects, and collects their failures. */
+/** A campaign runs random seeds of many subjects for a given time. It gives each subject equal time, and collects the failures. */
 import type { Violation } from '../checkers/violation.ts';
 
 /** A scenario, or a set of generated tests. */
@@ -86,7 +86,7 @@ export class Campaign {
   }
 }
 
-/** Running seeds count with an estimate. Otherwise all workers would start the same slow subject at once. */
+/** The time that a subject has used; the lowest goes next. Running seeds are estimated, or all workers would pick the same subject. */
 function chargedMs(tally: { subject: Subject; seeds: number; running: number; usedMs: number }): number {
   const { subject, seeds, running, usedMs } = tally;
   const { startsAfterMs = 0 } = subject;

@@ -40,7 +40,7 @@ const scale: Subject = {
   run: (seed) => new SeedProcess(scaleFlags(seed), 'run').result(12 * scaleSeedMs),
 };
 
-/** A test file joins by drawing its cases with one of these. The seed selects the file, and then its cases. */
+/** The test files that draw random cases, found by the helpers that they use. The seed selects the file, and then its cases. */
 const files = git('grep', '-lE', "withSeeds|seedsOfRun|'fast-check'", '--', 'packages/*.test.ts').split('\n');
 const fileOf = (seed: number): string => files[seed % files.length] ?? '';
 const vitest = ['node_modules/vitest/vitest.mjs', 'run', '--mode=built', '--maxWorkers=1', '--bail=1'];

@@ -1,6 +1,7 @@
 /**
  * The machines of a cluster, and the network between them and their clients. Each machine gets the settings of its node
- * from the swarm, and a supervisor that restarts it. All scenarios with several nodes build on this class, except `scale`.
+ * from the *swarm* (the configuration drawn from the seed), and a supervisor that restarts it. All scenarios with several nodes
+ * build on this class, except `scale`.
  */
 
 import { emptyImage, type MetadataImage } from '@ottla/metadata-core';
@@ -31,6 +32,7 @@ export interface ClusterOptions {
   readonly control: RunControl;
   readonly chance: SeededRandomness;
   readonly swarm: ClusterSwarm;
+  /** A deliberate bug in all nodes, which the checks must find. */
   readonly plant?: Plant | undefined;
   readonly bucket?: BucketOfProcess | undefined;
   readonly mirroring?: MachineOptions['mirroring'];
@@ -52,7 +54,7 @@ export interface ClusterOptions {
   readonly onInfo?: (member: Member, event: string) => void;
 }
 
-/** A machine with its operator. */
+/** A machine with the supervisor that restarts its node. */
 export interface Member {
   readonly id: number;
   /** Its name in the network. */
@@ -75,7 +77,7 @@ export class Cluster {
   readonly newcomer: Member | undefined;
   /** See `ClusterSwarm.spares`. */
   readonly spares: readonly Member[];
-  /** The machines that the swarm has as brokers. */
+  /** The machines that were created with the broker role, including the newcomer and the spares. */
   readonly brokers: readonly Member[];
   /** The id of a node that is being removed. Nobody moves replicas to it. */
   leaving: number | undefined;
@@ -122,7 +124,7 @@ export class Cluster {
     return this.#members;
   }
 
-  /** From now on, faults concern this node too. */
+  /** Adds the machine to `members`, so that faults hit it too. */
   join(newcomer: Member): void {
     this.#members = [...this.#members, newcomer];
   }
@@ -135,7 +137,7 @@ export class Cluster {
     return member;
   }
 
-  /** The machine does not start again. */
+  /** Removes the machine from `members`, so that faults and `up` no longer stop or start it. */
   retire(leaver: Member): void {
     this.#members = this.#members.filter((member) => member !== leaver);
   }

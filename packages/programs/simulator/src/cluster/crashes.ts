@@ -73,7 +73,7 @@ export class Crashes {
     await this.#restarts.get(member);
   }
 
-  /** Ends no further process. Resolves when all machines that were down run again. */
+  /** Stops causing crashes. Resolves when all machines that were down run again. */
   async end(): Promise<void> {
     this.#isOver = true;
     await Promise.all(this.#restarts.values());
@@ -114,7 +114,7 @@ export class Crashes {
     return restarted;
   }
 
-  /** Whether another running replica has all acknowledged records of each partition of this broker. The scenario `elections` has the other crashes. */
+  /** Whether each partition of this broker has another running in-sync replica. The `elections` scenario tests the rest. */
   #hasCopies({ id }: Member): boolean {
     const { cluster, states, keys } = this.#options;
     const running = new Set<number>(

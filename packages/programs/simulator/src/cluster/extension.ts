@@ -11,13 +11,13 @@ import type { MembershipOptions } from './membership.ts';
 import type { Step } from './steps.ts';
 import type { ClusterSwarm } from './swarm.ts';
 
-/** Further clients in one run of the cluster, with their own topics and rules. */
+/** A workload that a scenario adds to a cluster simulation, with its own clients, topics and checks. */
 export interface ClusterExtension {
   /** Topics that no other client uses, with their numbers of partitions. */
   readonly topics: ReadonlyMap<string, number>;
   /** Further partitions whose leaders the faults prefer. */
   readonly keys: readonly PartitionKey[];
-  /** Changes of the parameters that the seed has selected. */
+  /** Returns overrides for the *swarm*, the configuration of faults, delays and clients that was drawn from the seed. */
   swarm(drawn: ClusterSwarm): Partial<ClusterSwarm>;
   /** Called before the nodes start, if they have a bucket. */
   bucket?(time: VirtualTime): BucketOfProcess;
@@ -34,7 +34,7 @@ export interface ClusterExtension {
   healed(context: Context): void;
   /** All clients have ended. The final reads follow. */
   settle?(control: RunControl, view: ClusterView): Promise<void>;
-  /** A final read. All clients have ended. */
+  /** The final read, after all clients have ended. It is called twice: before and after all nodes crash and restart. */
   readAll(context: Context): Promise<void>;
   check(): readonly Violation[];
 }

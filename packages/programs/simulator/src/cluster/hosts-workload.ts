@@ -1,6 +1,6 @@
 /**
  * A run on four hosts, of which some have several brokers. Beside the faults of single brokers, whole hosts lose power, stop or are cut
- * off, while replicas move within and between them. Then one host is lost for good, at a moment that nobody has chosen to be safe.
+ * off, while replicas move within and between them. Then one host is lost for good, at a random moment.
  */
 
 import { type BrokerId, succeeded } from '@ottla/base';
@@ -34,7 +34,7 @@ export class HostsWorkload implements ClusterExtension {
     this.#chance = chance;
   }
 
-  /** Errors of disks and `flush.policy=os` are left out: together with a lost host, they can destroy all copies of a record. */
+  /** Overrides the drawn configuration with more brokers. No disk errors or `flush.policy=os`: with a lost host, they lose records. */
   swarm(drawn: ClusterSwarm): Partial<ClusterSwarm> {
     const chance = this.#chance;
     const further = Array.from(
@@ -56,6 +56,7 @@ export class HostsWorkload implements ClusterExtension {
 
   start(): void {}
 
+  /** Disturbs hosts and moves replicas at random. Then it destroys one host, and moves that host's replicas to the others. */
   async operate(given: MembershipOptions, nowMs: () => number): Promise<void> {
     const options = { ...given, chance: this.#chance };
     const { chance, swarm, pause, history } = options;
@@ -79,7 +80,7 @@ export class HostsWorkload implements ClusterExtension {
 
   healed(): void {}
 
-  /** Topics that were created before the lost brokers were fenced can have replicas on them. */
+  /** Moves replicas off the lost host once more: topics created before its brokers were fenced can have replicas there. */
   async settle(control: RunControl): Promise<void> {
     if (this.#options !== undefined)
       await control.within(clusterRecoverWithinMs, 'repair', emptyLostHost(this.#options));
@@ -114,7 +115,7 @@ function disturbHost(options: MembershipOptions): void {
   }
 }
 
-/** Most replicas stay on their hosts. The others go anywhere, so some requests must be refused. */
+/** Reassigns a random partition, or cancels its move. Most replicas stay on their hosts; some others must be refused. */
 async function move(options: MembershipOptions): Promise<void> {
   const { cluster, chance, history, note } = options;
   const metadata = anyMetadata(options);
@@ -137,7 +138,7 @@ async function move(options: MembershipOptions): Promise<void> {
       history.tally.add(succeeded(outcome) ? 'reassigned' : 'reassignment refused');
 }
 
-/** Returns the brokers of the lost host. */
+/** Powers a random host off for good, and returns its brokers. */
 async function loseHost(options: MembershipOptions, stranded: StrandedPartitions): Promise<readonly Member[]> {
   const { cluster, crashes, pause } = options;
   const brokers = anyHost(options);

@@ -25,7 +25,7 @@ const behindMs = 500;
 const checksMax = 200;
 const checkMs = 20;
 
-/** Does nothing if the partition has fewer than three in-sync replicas. */
+/** Causes the sequence above in one partition. Does nothing if it has fewer than three in-sync replicas. */
 export async function changeToLateSuccessor(
   options: SuccessionOptions,
   key: PartitionKey,

@@ -1,4 +1,7 @@
-/** Injects the faults of the swarm. They overlap. */
+/**
+ * The *nemesis* (Jepsen's word for a fault injector) of a cluster. At random times it injects one of the faults in the *swarm*, the
+ * configuration drawn from the seed. Faults may overlap.
+ */
 import type { SeededRandomness, VirtualTime } from '@ottla/testing';
 import type { History } from '../history/history.ts';
 import type { PartitionKey } from '../history/operations.ts';
@@ -37,7 +40,7 @@ export class ClusterNemesis {
   /** Machines whose disk has failed. An operator restarts them if a part of the node has stopped. */
   readonly #damaged = new Set<Member>();
   #trap: Trap | undefined;
-  #membership: Promise<void> | undefined;
+  #membershipChanges: Promise<void> | undefined;
   #isOver = false;
 
   constructor(options: ClusterNemesisOptions) {
@@ -48,12 +51,12 @@ export class ClusterNemesis {
   async run(): Promise<void> {
     const { swarm, chance, pause, extension, time } = this.#options;
     const options = { ...this.#options, crashes: this.#crashes };
-    this.#membership = extension?.operate?.(options, () => time.elapsedMs) ?? changeMembership(options);
+    this.#membershipChanges = extension?.operate?.(options, () => time.elapsedMs) ?? changeMembership(options);
     if (swarm.faults.length === 0) return;
     for (;;) {
       await pause(chance.between(1, 2 * swarm.faultEveryMs));
       if (this.#isOver) return;
-      this.#strike(chance.pick(swarm.faults));
+      this.#inject(chance.pick(swarm.faults));
     }
   }
 
@@ -74,7 +77,7 @@ export class ClusterNemesis {
     await cluster.up();
     // The replicas of a removed node can move only to nodes whose logs are open.
     for (const member of cluster.members) if (member.id !== cluster.leaving) await this.#repair(member);
-    await this.#membership;
+    await this.#membershipChanges;
     for (const member of cluster.members) await this.#repair(member);
   }
 
@@ -110,7 +113,7 @@ export class ClusterNemesis {
     });
   }
 
-  #strike(fault: ClusterFault): void {
+  #inject(fault: ClusterFault): void {
     const { cluster, chance, note, history, clients, killClient, time, swarm } = this.#options;
     if (fault !== 'short-lag' && fault !== 'planned-restart') history.disturbed = true;
     history.leadersChange = true;
@@ -143,7 +146,7 @@ export class ClusterNemesis {
         return;
       case 'short-lag':
       case 'planned-restart':
-        this.#strikeHarmlessly(fault, victim);
+        this.#injectHarmless(fault, victim);
         return;
       case 'pause':
         machine.pause();
@@ -178,8 +181,8 @@ export class ClusterNemesis {
     }
   }
 
-  /** A follower lags for a moment. An operator restarts a node only while all others run and all replicas are in sync. */
-  #strikeHarmlessly(fault: 'short-lag' | 'planned-restart', victim: Member): void {
+  /** Makes a follower lag briefly. For `planned-restart`, it also restarts the victim if all nodes run and are in sync. */
+  #injectHarmless(fault: 'short-lag' | 'planned-restart', victim: Member): void {
     const { cluster, chance, pause } = this.#options;
     const follower = chance.pick(cluster.members.filter((member) => member !== victim));
     if (chance.chance(0.25)) {
@@ -212,6 +215,7 @@ export class ClusterNemesis {
     return cluster.members.find(({ id }) => id === state?.leader) ?? chance.pick(cluster.members);
   }
 
+  /** Injects a network fault at this host: it resets, slows or stalls its links, in one or both directions. */
   #cut(fault: 'isolate' | 'one-way' | 'one-link' | 'slow-link' | 'reset', host: string): void {
     const { cluster, chance, clients } = this.#options;
     const others = cluster.hosts.filter((other) => other !== host);

@@ -1,5 +1,6 @@
 /**
- * One run of a cluster of whole nodes from one seed. The run depends on nothing but the seed.
+ * One run of a cluster of whole nodes. The run depends on nothing but its seed, from which it draws its configuration (the *swarm*).
+ * The *nemesis* injects faults, and a *plant* is a deliberate bug that the checks must find.
  *
  *   start ─▶ safety phase (clients and faults) ─▶ end of faults ─▶ full ISR, every producer gets acknowledgements ─▶ drain
  *     ─▶ final read, comparison of replicas ─▶ all nodes lose power ─▶ both again ─▶ clean stop ─▶ checkers
@@ -40,7 +41,7 @@ import type { ClusterPlant } from './plants/cluster-plant.ts';
 import { NewestStates } from './replicas.ts';
 import { type ClusterSwarm, drawClusterSwarm } from './swarm.ts';
 
-/** Log starts change rarely. */
+/** Log start offsets change rarely, so only every eighth sample reads them. */
 const logStartEverySamples = 8;
 
 export interface ClusterSimulationOptions extends RunOptions {
@@ -171,7 +172,7 @@ class ClusterSimulation {
     const fault = this.#nemesis.run();
     await control.pass(this.#swarm.safetyMs);
     await control.within(clusterRecoverWithinMs, 'recovery', Promise.all([this.#nemesis.heal(), fault]));
-    // An extension may have lost machines for good.
+    // Skip this check with an extension, which may have destroyed machines for good.
     if (this.#extension === undefined && this.#swarm.faults.includes('hung-disk'))
       await checkHungDisk(control, this.#view, this.#cluster);
     this.#extension?.healed(this.#context);
@@ -191,7 +192,7 @@ class ClusterSimulation {
     await control.within(startWithinMs, 'stop', Promise.all(stops));
   }
 
-  /** Each running producer got an acknowledgement since then, and the whole run had enough traffic. */
+  /** Whether each running producer has more acknowledgements than in `before`, and the whole run had enough traffic. */
   #isServed(before: ReadonlyMap<string, number>): boolean {
     const now = this.#clients.acknowledged();
     const isEach = [...before].every(([name, count]) => (now.get(name) ?? 0) > count);

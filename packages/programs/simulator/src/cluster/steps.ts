@@ -1,5 +1,5 @@
 /**
- * The steps of a cluster between which the nemesis can crash machines. They come from the log of the nodes and from the calls of the
+ * The protocol steps after which the fault injector can crash machines. They come from the log of the nodes and from the calls of the
  * replication rules, so the nodes need no switch for them.
  */
 import type { BrokerId } from '@ottla/base';
@@ -22,7 +22,7 @@ export interface Step {
   readonly joining?: BrokerId | undefined;
   /** The members that a new ISR omits because they are not in sync. */
   readonly lagging?: readonly BrokerId[];
-  /** The very list in the leader's state of the partition. The rules know no names, so it identifies the partition of a new ISR. */
+  /** The same array object as in the leader's metadata. The rules get no topic name, so its identity tells the partition. */
   readonly replicas?: readonly BrokerId[];
 }
 

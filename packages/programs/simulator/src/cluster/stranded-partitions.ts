@@ -23,6 +23,7 @@ export class StrandedPartitions {
   #lostBrokers: readonly Member[] = [];
 
   /**
+   * Whether a log comparison is running, or a partition that had one has complete replicas only on these brokers.
    * A comparison elects the longest log. The others may be old copies, so they cannot lead until they have its end, even if that was never
    * committed (docs/operations/runbook-partitions.md). The loss of the winner in that moment needs an unclean election.
    */
@@ -35,6 +36,7 @@ export class StrandedPartitions {
     this.#lostBrokers = [...this.#lostBrokers, ...brokers];
   }
 
+  /** Notes which partitions have committed records or compare logs, and elects a leader in those that wait for a lost broker. */
   inspect({ cluster, note }: MembershipOptions): void {
     for (const { machine } of cluster.all)
       for (const { topicId, partition, highWatermark } of machine.node?.logs.logs.values() ?? [])

@@ -1,4 +1,7 @@
-/** The parameters of a run of the cluster, drawn from its seed. A quarter of the runs has no faults. */
+/**
+ * The *swarm* of a cluster run: its configuration of faults, delays and clients, drawn from its seed ("swarm testing"). A quarter of the
+ * runs has no faults.
+ */
 import type { SeededRandomness } from '@ottla/testing';
 import type { WorkloadSwarm } from '../workload/surroundings.ts';
 import { drawJournalBytes } from '../world/swarm.ts';
@@ -48,7 +51,9 @@ export interface ClusterSwarm extends WorkloadSwarm {
   readonly resetsClients?: boolean;
   readonly faults: readonly ClusterFault[];
   readonly faultEveryMs: number;
+  /** How long the phase with faults lasts. */
   readonly safetyMs: number;
+  /** The shortest and the longest time of a disk sync and, below, of a message on the network. */
   readonly syncMs: readonly [number, number];
   readonly wireMs: readonly [number, number];
   readonly segmentBytes: number;
@@ -90,7 +95,7 @@ export function drawClusterSwarm(chance: SeededRandomness): ClusterSwarm {
   const drawn = drawAll(chance);
   const hasHungDisks = drawn.faults.length > 0 && chance.chance(0.4);
   const swarm: ClusterSwarm = hasHungDisks ? { ...drawn, faults: [...drawn.faults, 'hung-disk'] } : drawn;
-  // A repeated batch of a producer without sequence numbers has the same keys, so compaction removes the first one.
+  // No plain producers with compaction: a batch that they repeat has the same keys, so compaction would remove the first copy.
   return swarm.compacts ? { ...swarm, plainProducers: 0 } : swarm;
 }
 
@@ -111,9 +116,9 @@ export function drawCalmSwarm(chance: SeededRandomness): ClusterSwarm {
 
 function drawAll(chance: SeededRandomness): ClusterSwarm {
   const isCalm = chance.chance(0.25);
-  const likely = chance.pick([0.25, 0.5, 0.8]);
+  const faultChance = chance.pick([0.25, 0.5, 0.8]);
   return {
-    faults: clusterFaults.filter(() => chance.chance(likely) && !isCalm),
+    faults: clusterFaults.filter(() => chance.chance(faultChance) && !isCalm),
     faultEveryMs: chance.pick([500, 1000, 2500]),
     safetyMs: isCalm ? 2000 : chance.between(5000, 10_000),
     // With slow disks and links, a fault mostly hits requests in flight.

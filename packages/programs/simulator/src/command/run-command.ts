@@ -1,4 +1,7 @@
-/** Runs seeds, or searches for planted bugs, and prints the results as text or JSON. */
+/**
+ * Runs the `simulate` command. It runs seeds, or searches for a seed that exposes a planted bug (a *plant*: a deliberate bug that the
+ * checks must find), and prints the results as text or JSON.
+ */
 import type { Violation } from '../checkers/violation.ts';
 import { reportedLines, seedsToFindPlant as seedsByDefault } from '../limits.ts';
 import type { Scenario, ScenarioRun } from '../scenarios/scenario.ts';
@@ -11,7 +14,7 @@ export interface CommandContext {
   readonly nowMs: () => number;
   /** Unhandled rejections since the last call. */
   readonly takeUnhandledRejections: () => readonly string[];
-  /** Runs the command in another process. Returns its exit code and its output lines. */
+  /** Runs the simulator with these flags in a child process, for `--workers`. Returns its exit code and its output lines. */
   readonly elsewhere: (
     flags: readonly string[],
   ) => Promise<{ readonly code: number; readonly lines: readonly string[] }>;
@@ -20,10 +23,10 @@ export interface CommandContext {
 /** Returns the exit code: 0; 1 after a violation, or if a planted bug was not found; 2 for an unknown name. */
 export async function runCommand(wanted: SimulateArguments, context: CommandContext): Promise<number> {
   const scenario = findScenario(wanted.scenario);
-  if (scenario === undefined) return unknown(`scenario ${wanted.scenario}`, scenarios, context);
+  if (scenario === undefined) return reportUnknown(`scenario ${wanted.scenario}`, scenarios, context);
   const names = wanted.plant === 'all' ? scenario.plants : [wanted.plant];
   if (wanted.plant !== undefined && wanted.plant !== 'all' && !scenario.plants.includes(wanted.plant))
-    return unknown(
+    return reportUnknown(
       `planted bug ${wanted.plant}`,
       scenario.plants.map((name) => ({ name })),
       context,
@@ -36,6 +39,7 @@ export async function runCommand(wanted: SimulateArguments, context: CommandCont
     );
   let code = 0;
   for (const name of names) {
+    // Without a planted bug, or with one bug and one seed, run the seeds as given. Otherwise search for a seed that finds the bug.
     if (name === undefined || (wanted.plant !== 'all' && wanted.seedFirst === wanted.seedLast))
       return runSeeds(scenario, wanted, context);
     if (!(await searchForPlant(scenario, name, wanted, context))) code = 1;
@@ -43,18 +47,15 @@ export async function runCommand(wanted: SimulateArguments, context: CommandCont
   return code;
 }
 
-function unknown(what: string, known: readonly { readonly name: string }[], context: CommandContext): number {
+function reportUnknown(what: string, known: readonly { readonly name: string }[], context: CommandContext): number {
   context.print(`there is no ${what}; there are: ${known.map(({ name }) => name).join(', ')}`);
   return 2;
 }
 
-/**
- * The number of shares per process. Several small shares keep all processes busy until the end, and few processes must
- * be started.
- */
+/** Ranges of seeds per worker. More ranges keep all workers busy until the end, but each range starts a process. */
 const sharesPerWorker = 8;
 
-/** Each process takes a share of the seeds, or one planted bug. Their output is printed in order. */
+/** Runs child processes, `workers` at a time. Each gets a range of seeds or one planted bug. Prints their output in order. */
 async function runInWorkers(
   wanted: SimulateArguments,
   plants: readonly string[],
@@ -62,7 +63,8 @@ async function runInWorkers(
 ): Promise<number> {
   const startedMs = context.nowMs();
   const shares =
-    plants.length > 0 ? plants.map((name) => ['--plant', name, '--seeds', rangeOf(wanted)]) : seedShares(wanted);
+    plants.length > 0 ? plants.map((name) => ['--plant', name, '--seeds', searchRangeOf(wanted)]) : seedShares(wanted);
+  const { elsewhere: runInChildProcess } = context;
   const results: { readonly code: number; readonly lines: readonly string[] }[] = [];
   let next = 0;
   let printed = 0;
@@ -70,7 +72,7 @@ async function runInWorkers(
     for (let share = shares[next]; share !== undefined; share = shares[next]) {
       const at = next;
       next += 1;
-      results[at] = await context.elsewhere([
+      results[at] = await runInChildProcess([
         '--scenario',
         wanted.scenario,
         ...share,
@@ -90,6 +92,7 @@ async function runInWorkers(
   return code;
 }
 
+/** Splits the seeds into ranges, and returns the `--seeds` flag of each. */
 function seedShares(wanted: SimulateArguments): string[][] {
   const { seedFirst, seedLast, workers } = wanted;
   const seeds = Math.ceil(countOf(wanted) / (workers * sharesPerWorker));
@@ -99,7 +102,8 @@ function seedShares(wanted: SimulateArguments): string[][] {
   return shares;
 }
 
-function rangeOf({ seedFirst, seedLast }: SimulateArguments): string {
+/** The `--seeds` value for a child that searches for a planted bug. It has at least two seeds, or the child would run just one. */
+function searchRangeOf({ seedFirst, seedLast }: SimulateArguments): string {
   return `${seedFirst}-${Math.max(seedLast, seedFirst + 1)}`;
 }
 
@@ -124,6 +128,7 @@ async function runSeeds(scenario: Scenario, wanted: SimulateArguments, context: 
   return failed.length === 0 ? 0 : 1;
 }
 
+/** Runs one seed and prints its result. Unhandled rejections count as violations. */
 async function runOne(
   scenario: Scenario,
   seed: number,
@@ -143,7 +148,7 @@ async function runOne(
   return whole;
 }
 
-/** Searches for the first seed that finds a planted bug. */
+/** Tries seeds until one exposes the planted bug, starting with the seed known to do so. Returns whether one did. */
 async function searchForPlant(
   scenario: Scenario,
   plant: string,

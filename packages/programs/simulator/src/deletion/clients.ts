@@ -1,4 +1,7 @@
-/** The clients of one ledger. Each creates its topic during the faults, because the first upload of a topic is a case of its own. */
+/**
+ * The writer and the reader of one topic in the `deletion` scenario. A `Ledger` is the simulator's own list of what was written to it.
+ * The writer creates the topic during the faults, so that they also hit the topic's first upload to the bucket.
+ */
 import { ErrorCode, type ProducerId } from '@ottla/base';
 import { Queue } from '@ottla/queue';
 import { batchEndOffset, forEachBatch, noProducer, RecordBatchBuilder } from '@ottla/record-batch';
@@ -59,7 +62,7 @@ export class LedgerWriter extends BaseActor {
     if (this.#hasTopic && isQueue) this.#work();
   }
 
-  /** Some jobs take much longer than `retention.ms`. */
+  /** Starts a worker for the topic's jobs. Some jobs take much longer than `retention.ms`, and must not be deleted meanwhile. */
   #work(): void {
     const { clock, timers, tools, brokers } = this.context;
     const rpc = this.context.rpcOf(this.name);

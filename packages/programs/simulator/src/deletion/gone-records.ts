@@ -1,4 +1,7 @@
-/** Checks that each acknowledged record that a replica or the bucket has deleted was due, by the true time and the topic's configs. */
+/**
+ * Checks that each acknowledged record that a replica or the bucket has deleted was due, by the true time and the topic's configs. A
+ * `Ledger` lists the records that were written to one partition, and decides whether one may be deleted.
+ */
 import { type Offset, releaseAll } from '@ottla/base';
 import type { PartitionLog } from '@ottla/log';
 import { archiveOf, type MetadataImage } from '@ottla/metadata-core';
@@ -37,7 +40,7 @@ export class GoneRecords {
     this.#nodes = view.members.map((member) => ({ member, logs: new KnownLogs(member), archives: undefined }));
   }
 
-  /** Called after each event of the simulation. */
+  /** Called after each event of the simulation. Checks the records that a higher log start or a compaction has just removed. */
   step(): void {
     for (const watched of this.#nodes) this.#checkMetadata(watched);
     for (const { member, logs } of this.#nodes) {

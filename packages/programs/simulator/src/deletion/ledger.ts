@@ -1,4 +1,4 @@
-/** What the clients have written to one partition, and the reasons for which a record may be gone. Its times are the true ones. */
+/** A *ledger* lists what clients wrote to one partition, and decides whether a record may be deleted. Its times have no clock skew. */
 import { partitionKey } from '../history/history.ts';
 import type { PartitionKey } from '../history/operations.ts';
 
@@ -27,7 +27,7 @@ export class Ledger {
   readonly finished: Set<string | null> = new Set();
   /** The highest offset of a DeleteRecords request, whatever its outcome. */
   requestedStart = 0;
-  /** The acknowledged records that are not known to be below a start, by offset. */
+  /** The acknowledged records that are not known to be deleted, by offset. */
   readonly present: Map<number, SentRecord> = new Map();
 
   constructor(topic: string, configs: Readonly<Record<string, string>>) {

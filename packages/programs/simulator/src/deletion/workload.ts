@@ -1,4 +1,7 @@
-/** Topics with each kind of deletion and tiny segments, on nodes with wrong clocks, hung disks and crash loops, while replicas move. */
+/**
+ * Checks that records are deleted only when they are due. It writes to topics with each kind of deletion and tiny segments, while nodes
+ * have wrong clocks, hung disks and crash loops, and replicas move. Each topic has a `Ledger`, the list of its written records.
+ */
 import { createSeededRandomness, type SeededRandomness, VirtualObjectStore, type VirtualTime } from '@ottla/testing';
 import { NodeStorage } from '@ottla/tiers';
 import type { Violation } from '../checkers/violation.ts';
@@ -43,10 +46,10 @@ export class DeletionWorkload implements ClusterExtension {
     this.keys = this.#ledgers.map(({ key }) => key);
   }
 
-  /** Of the other clients, only one producer and one consumer remain. */
+  /** Overrides the drawn configuration: hung disks, frequent retention checks, and only one default producer and consumer. */
   swarm({ faults }: ClusterSwarm): Partial<ClusterSwarm> {
     return {
-      // `wall-jump` would move the true time.
+      // Leave out `wall-jump`, which would move the true time by which the checks judge a record's age.
       faults: [...faults.filter((fault) => fault !== 'wall-jump' && fault !== 'hung-disk'), 'hung-disk'],
       faultEveryMs: this.#chance.pick([1000, 2500, 5000]),
       safetyMs: this.#chance.between(7000, 11_000),
@@ -79,6 +82,7 @@ export class DeletionWorkload implements ClusterExtension {
     };
   }
 
+  /** Creates the shared object store. Until the faults end, it delays requests and loses some responses. */
   bucket(time: VirtualTime): BucketOfProcess {
     const store = new VirtualObjectStore(time.timers);
     const chance = this.#chance.stream('bucket');
@@ -93,6 +97,7 @@ export class DeletionWorkload implements ClusterExtension {
       new NodeStorage({ store: livingStore(store, life), platform, cacheBytes: 65_536, requestTimeoutMs: 6000 }, parts);
   }
 
+  /** Starts a writer for each topic, and a client that moves the replicas of these topics. */
   start(clients: Clients, context: Context): void {
     const moved = new Catalog();
     this.#context = context;
@@ -107,6 +112,7 @@ export class DeletionWorkload implements ClusterExtension {
     clients.add(1, 'mover', (name) => new ReplicaAdministrator(name, { ...context, catalog: moved }));
   }
 
+  /** Injects this workload's own faults (clock skew, crash loops, delayed disk work) while the membership changes. */
   async operate(options: MembershipOptions, nowMs: () => number): Promise<void> {
     const endMs = nowMs() + options.swarm.safetyMs;
     if (this.#chance.chance(0.4)) {
@@ -148,6 +154,7 @@ export class DeletionWorkload implements ClusterExtension {
       });
   }
 
+  /** Reads each topic from its start, and checks that every acknowledged record that is missing was due for deletion. */
   async readAll(context: Context): Promise<void> {
     await Promise.all(
       this.#ledgers.map(async (ledger) => {

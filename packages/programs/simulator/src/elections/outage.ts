@@ -23,7 +23,9 @@ export interface OutageOptions {
 }
 
 interface Victim extends Member, Fate {
+  /** Replaces its files with an older copy. */
   putBack?: () => unknown;
+  /** The leader epoch of each record that it has at the end of the outage, by offset. */
   held: readonly number[];
   /** It was out of service when another broker started on an older copy, which looks like any other restart. */
   missedRestore?: boolean;
@@ -77,7 +79,7 @@ export class Outage {
     await this.#await(this.#check());
   }
 
-  /** A copy of the directory of a killed node is like a snapshot of its volume. */
+  /** Stops or kills the node, copies its files for `putBack`, and restarts it. A copy after a kill is like a volume snapshot. */
   async #copyFiles(victim: Victim): Promise<void> {
     const { machine, supervisor, files } = victim;
     if (files === 'older-directory' && this.#options.chance.chance(0.5)) machine.kill();
@@ -135,6 +137,7 @@ export class Outage {
     await this.#await(cluster.up());
   }
 
+  /** Checks that no committed record that a replica still held is lost. `counts`: the election had to consider that replica. */
   async #check(): Promise<void> {
     const { control, key } = this.#options;
     for (const victim of this.#victims) {

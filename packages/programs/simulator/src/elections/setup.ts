@@ -15,7 +15,7 @@ export interface Setup {
   /** Of all nodes. */
   readonly settings: Readonly<Record<string, string>>;
   readonly configs: Readonly<Record<'min.insync.replicas' | 'flush.policy' | 'unclean.leader.election.enable', Given>>;
-  /** False: the cluster has the feature level of version 0.5.0. */
+  /** Whether elections compare the replicas' logs. If false, the cluster has the feature level of version 0.5.0. */
   readonly comparesLogs: boolean;
 }
 
@@ -46,11 +46,11 @@ export function configsFrom({ configs }: Setup, source: SettingSource): Record<s
 export interface Fate {
   readonly end: 'none' | 'pause' | 'stop' | 'kill' | 'power-loss';
   readonly files: 'intact' | 'no-partition' | 'older-partition' | 'older-directory';
-  /** It returns after the wait of a comparison. */
+  /** The broker returns only after `waitMs`, when the election has stopped waiting for its log. */
   readonly isLate?: boolean;
 }
 
-/** In the order in which the brokers fail. At most one is late, and at most one gets an older copy. */
+/** Draws what happens to each broker, in the order of their failures. At most one is late, and at most one gets an older copy. */
 export function drawFates(chance: SeededRandomness, { metadataNodes }: Setup): readonly Fate[] {
   // The indexes of the late broker and of the one with an older copy. A value outside 0 to 2 means that there is none.
   const late = chance.below(12);

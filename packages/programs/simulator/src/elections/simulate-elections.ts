@@ -30,7 +30,9 @@ const countedEvents = [
 const earlierLevel: Plant = { name: 'earlier-level', mistake: 'none', metadataPlanner: planAtEarlierLevel };
 
 interface ElectionsOptions extends RunOptions {
+  /** A deliberate bug that the checks must find. */
   readonly plant?: Plant | undefined;
+  /** Fixed settings and failures that expose the planted bug. They replace those that the seed would draw. */
   readonly story?: Story | undefined;
 }
 
@@ -48,7 +50,7 @@ export async function simulateElections(options: ElectionsOptions): Promise<Clus
   const cluster = new Cluster({
     control,
     chance: chance.stream('machines'),
-    swarm: swarmOf(setup, chance),
+    swarm: clusterConfigOf(setup, chance),
     plant: options.plant ?? (setup.comparesLogs ? undefined : earlierLevel),
     onError: count,
     onInfo: (_, event) => count(event),
@@ -85,7 +87,7 @@ export async function simulateElections(options: ElectionsOptions): Promise<Clus
   };
 }
 
-function swarmOf(setup: Setup, chance: SeededRandomness): ClusterSwarm {
+function clusterConfigOf(setup: Setup, chance: SeededRandomness): ClusterSwarm {
   return {
     ...drawClusterSwarm(chance.stream('swarm')),
     faults: [],

@@ -16,9 +16,10 @@ export const growthEvents: Readonly<Record<GrowthEvent, (site: GrownSite, victim
   readmit,
 };
 
-/** Longer than a first node listens, and than an election takes. */
+/** Longer than `bootstrap.wait.ms`, after which an empty first node creates a cluster, and longer than an election. */
 const outageMs = 5000;
 
+/** The node restarts with an empty disk, as if its volume were not mounted. It must not serve until the volume is back. */
 async function noVolume(site: GrownSite, victim: Member): Promise<void> {
   const { control } = site.options;
   const mount = unmount(site, victim);

@@ -24,8 +24,8 @@ import { grpcPort } from '../world/machine.ts';
 import type { Plant } from '../world/plant.ts';
 
 /**
- * `join`: the first node has no flags but its host. `list`: all nodes list only the first one, and the operator adds them. `old`: the same
- * at the feature level of 0.7.0. `upgraded`: like `old`, and the level is raised afterwards.
+ * How the cluster grows. `join`: the first node has no flags but its host. `list`: all nodes list only the first one, and the
+ * operator adds them. `old`: the same at the feature level of 0.7.0. `upgraded`: like `old`, and the level is raised afterwards.
  */
 export type Way = 'join' | 'list' | 'old' | 'upgraded';
 
@@ -45,6 +45,7 @@ const pausesMs = [0, 40, 300, 1200];
 export class GrownSite {
   readonly options: GrownSiteOptions;
   readonly cluster: Cluster;
+  /** The acknowledged records, which `check` expects on every node. */
   readonly ledger: Ledger = new Ledger();
   readonly writers: Writers;
   readonly emptyDisk: DiskImage;

@@ -1,10 +1,11 @@
-/** Planted bugs of the runs with growth. Each makes the nodes as blind as those of 0.7.0, and has the story in which that matters. */
+/** Planted (deliberate) bugs for the `growth` scenario. Each removes a protection against empty disks that 0.7.0 did not have. */
 import type { RpcNetwork, RpcRegistration } from '@ottla/base';
 import { type DeliverRequest, raftService } from '@ottla/rpc';
 import type { Plant } from '../world/plant.ts';
 import type { GrowthEvent } from './events.ts';
 import type { Way } from './grown-site.ts';
 
+/** The fixed steps that expose a bug. They replace those that the seed would draw. */
 export interface GrowthStory {
   readonly way: Way;
   readonly events: readonly GrowthEvent[];

@@ -38,6 +38,7 @@ export class History {
     return this.#moment;
   }
 
+  /** Records a send with the outcome `unknown`. The caller updates the returned object when it gets a response. */
   send(operation: Omit<SendOperation, 'outcome' | 'baseOffset'>): SendOperation {
     const open: SendOperation = { ...operation, outcome: 'unknown', baseOffset: undefined };
     this.sends.push(open);

@@ -56,11 +56,11 @@ export class KeyClient extends BaseActor {
   }
 
   async #append(key: string): Promise<void> {
-    const ledger = this.#history.of(this.#topic, key);
-    const expected = this.random.chance(0.05) ? -1 : ledger.position;
+    const keyState = this.#history.of(this.#topic, key);
+    const expected = this.random.chance(0.05) ? -1 : keyState.position;
     const event = { write: `${this.name}:${this.#serial++}`, parts: this.random.pick([1, 1, 3]), expected };
     try {
-      const result = await recordedAppend(this.#keyed, key, ledger, event);
+      const result = await recordedAppend(this.#keyed, key, keyState, event);
       if (result !== 'conflict') this.#acknowledged += 1;
       this.context.history.tally.add(result);
       this.note(`${result}: ${event.write} of ${key} after ${expected}`);
@@ -70,21 +70,21 @@ export class KeyClient extends BaseActor {
   }
 
   async #read(key: string): Promise<void> {
-    const ledger = this.#history.of(this.#topic, key);
+    const keyState = this.#history.of(this.#topic, key);
     const backwards = this.random.chance(0.5);
     const records = await collected(this.#keyed.history(key, { backwards }));
-    for (const record of records) ledger.saw(record);
-    ledger.reads.push(backwards ? records.reverse() : records);
+    for (const record of records) keyState.saw(record);
+    keyState.reads.push(backwards ? records.reverse() : records);
   }
 
   async #follow(key: string): Promise<void> {
-    const ledger = this.#history.of(this.#topic, key);
+    const keyState = this.#history.of(this.#topic, key);
     const records: SeenRecord[] = [];
-    ledger.reads.push(records);
+    keyState.reads.push(records);
     while (!this.isOver()) {
       try {
         for await (const record of this.#keyed.follow(key, { after: records.at(-1)?.position })) {
-          ledger.saw(record);
+          keyState.saw(record);
           records.push(record);
           this.context.history.tally.add('followed record');
         }
@@ -96,8 +96,8 @@ export class KeyClient extends BaseActor {
   }
 
   /**
-   * No fault may cause a final error. The index is switched on after the clients have begun. And two jumps of the clock can put a record
-   * more than an hour ahead of its broker, which `message.timestamp.after.max.ms` refuses.
+   * Reports any error as a violation, except a timeout, a closed client, and two refusals. INVALID_CONFIG: the index is switched on after
+   * the clients have begun. INVALID_TIMESTAMP: two clock jumps can put a record more than an hour ahead of its broker.
    */
   #failed(error: unknown): void {
     this.note(messageOf(error));
@@ -143,22 +143,22 @@ export class KeyProducer extends BaseActor {
     if (!this.isWorking()) return;
     const topic = this.random.pick([eventsTopic, statesTopic]);
     const key = this.random.pick(keyNames);
-    const ledger = this.#history.of(topic, key);
+    const keyState = this.#history.of(topic, key);
     const value = { write: `${this.name}:${this.#serial++}`, part: 0, parts: 1 };
     const record = { topic, key, value: JSON.stringify(value) };
     if (!this.#isTransactional) {
       const { offset } = await this.#producer.send(record);
-      if (offset >= 0) ledger.saw({ position: offset, value });
+      if (offset >= 0) keyState.saw({ position: offset, value });
       return;
     }
     const aborts = this.random.chance(0.5);
-    if (aborts) ledger.failed.add(value.write);
+    if (aborts) keyState.failed.add(value.write);
     await this.pause(300);
     const { offset } = await this.#producer.transaction(async (transaction) => {
       const sent = await transaction.send(record);
       if (aborts) throw new Error(`${value.write} is aborted`);
       return sent;
     });
-    if (offset >= 0) ledger.saw({ position: offset, value });
+    if (offset >= 0) keyState.saw({ position: offset, value });
   }
 }

@@ -4,9 +4,9 @@
  */
 import type { Violation } from '../checkers/violation.ts';
 
-/** It is tiered, and keeps all records. */
+/** A tiered topic that keeps all records. */
 export const eventsTopic = 'events';
-/** It is compacted. */
+/** A compacted topic. */
 export const statesTopic = 'states';
 export const keyNames: readonly string[] = ['a', 'b', 'c'];
 
@@ -31,7 +31,7 @@ export function textOf(records: readonly SeenRecord[]): string {
 
 type Report = (invariant: string, message: string) => void;
 
-/** One key of one topic. */
+/** The *ledger* of one key of one topic: all records, conflicts and reads that clients have seen of it. */
 export class KeyLedger {
   /** The writes that were refused or aborted. */
   readonly failed: Set<string> = new Set<string>();
@@ -56,7 +56,7 @@ export class KeyLedger {
     this.position = Math.max(this.position, position);
   }
 
-  /** `seenBefore` is `position` at the call of the append. */
+  /** Records a conflict, and checks the position that it reports. `seenBefore` is `this.position` when the append began. */
   conflicted(expected: number, position: number, seenBefore: number): void {
     if (position === expected || position < seenBefore)
       this.#report(
@@ -67,7 +67,7 @@ export class KeyLedger {
     this.position = Math.max(this.position, position);
   }
 
-  /** `scanned` is what a consumer finds at the end. */
+  /** Checks that no record is lost, and that reads and conflicts agree with `scanned`, the key's records in a final scan. */
   check(scanned: readonly SeenRecord[], isCompacted: boolean): void {
     for (const record of scanned) this.saw(record);
     const all = [...this.#records]
@@ -88,6 +88,7 @@ export class KeyLedger {
         this.#report('key-conflict', `a conflict reported ${position}, which is no record of the key`);
   }
 
+  /** Checks that each write is stored once, whole, and directly after its expected position, and that no failed write is stored. */
   #checkWrites(all: readonly SeenRecord[], isCompacted: boolean): void {
     const starts = new Map<string, number>();
     for (const [index, { position, value }] of all.entries()) {

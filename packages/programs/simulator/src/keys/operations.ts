@@ -12,7 +12,7 @@ interface ScannedRecord<Value> {
   readonly value: Value;
 }
 
-/** Appends with a condition, and records the outcome in the ledger. A conflict is a result; any other error rejects. */
+/** Appends with a condition, and records the outcome in the key's history (`ledger`). A conflict is a result; any other error rejects. */
 export async function recordedAppend(
   keyed: KeyedTopic<KeyEvent>,
   key: string,
@@ -34,7 +34,7 @@ export async function recordedAppend(
   }
 }
 
-/** On a quiet topic: each key refuses an older position, and accepts its last one. */
+/** Appends to each key of an idle topic, first with a stale expected position, which must conflict, then with the current one. */
 export async function continueKeys(
   connection: ConnectionOptions,
   topic: string,
@@ -56,7 +56,7 @@ export async function collected(records: AsyncIterable<SeenRecord>): Promise<See
   return all;
 }
 
-/** Compares each history with a full scan, and returns that. Both are repeated if compaction has changed the topic meanwhile. */
+/** Compares each key's history with a full scan, and returns the scan. Repeats both if compaction has changed the topic meanwhile. */
 export async function compareWithScan(
   connection: ConnectionOptions,
   topic: string,

@@ -1,4 +1,4 @@
-/** Planted bugs of streams by key. */
+/** Planted (deliberate) bugs of streams by key. Each `swarm` overrides the drawn configuration to expose its bug. */
 import type { KeyIndex } from '@ottla/log';
 import { type ConditionalAppend, keysService } from '@ottla/rpc';
 import type { ClusterPlant } from '../cluster/plants/cluster-plant.ts';

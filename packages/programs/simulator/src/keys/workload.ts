@@ -54,7 +54,7 @@ export class KeysWorkload implements ClusterExtension {
     return this.#catalog.keys;
   }
 
-  /** Of the other clients, only one producer and one consumer remain. */
+  /** Overrides the drawn configuration: a short run with tiering and backups, and only one default producer and consumer. */
   swarm({ safetyMs, faultEveryMs }: ClusterSwarm): Partial<ClusterSwarm> {
     return {
       settings: {
@@ -83,6 +83,7 @@ export class KeysWorkload implements ClusterExtension {
     };
   }
 
+  /** Creates the shared object store, and collects each replica that uses it, so that the checks can reach its key index. */
   bucket(time: VirtualTime): BucketOfProcess {
     const store = new VirtualObjectStore(time.timers);
     return (platform, life) => (parts) => {
@@ -99,6 +100,7 @@ export class KeysWorkload implements ClusterExtension {
     };
   }
 
+  /** Switches the key index on, and starts clients that write with and without conditions, and perhaps one that moves replicas. */
   start(clients: Clients, context: Context, members: () => readonly Member[]): void {
     const history = this.#history;
     this.#members = members;
@@ -120,10 +122,12 @@ export class KeysWorkload implements ClusterExtension {
     // This workload has no faults of its own.
   }
 
+  /** Applies the planted bug, if there is one, to each open key index. */
   inspect(): void {
     if (this.#tamper !== undefined) for (const { indexed } of this.#replicas()) this.#tamper(indexed.index);
   }
 
+  /** Compares each key's history and index with a full scan. The second call also checks a restored copy, and deleted records. */
   async readAll(context: Context): Promise<void> {
     const { finalReads, tally } = context.history;
     this.inspect();
@@ -145,7 +149,7 @@ export class KeysWorkload implements ClusterExtension {
     return this.#history.violations;
   }
 
-  /** The restored topic has all that the clients have seen of its original, and conditions hold there. */
+  /** Backs a topic up and restores it. The copy must have every record that clients have seen, and enforce conditions. */
   async #checkRestore(context: Context, admin: Admin): Promise<void> {
     const original = context.randomness.stream('restore').pick([...this.topics.keys()]);
     await admin.storage.backUp();

@@ -191,7 +191,7 @@ class RestoresSimulation {
     this.#history = this.#newHistory();
   }
 
-  /** Changes, snapshots and power losses. Their numbers vary, so either history may be the longer one or have the higher term. */
+  /** Causes a random number of writes, snapshots and power losses, so that the old or the restored history may be ahead. */
   async #writeWithCrashes(running: readonly ManagedNode[]): Promise<void> {
     const chance = this.#chance;
     for (let rounds = chance.between(1, 4); rounds > 0; rounds -= 1) {
@@ -221,6 +221,7 @@ class RestoresSimulation {
     }
   }
 
+  /** Writes a key, waits until these nodes serve the same log position, and checks that they have all acknowledged keys. */
   async #converge(nodes: readonly ManagedNode[] = this.#nodes): Promise<void> {
     await this.#write(1);
     await this.#until('serving at one position', () => {

@@ -1,5 +1,6 @@
 /**
- * Injects the faults of the swarm, and does the operator's part: it restarts nodes, and replaces those whose data is lost.
+ * The *nemesis* (fault injector) of the metadata scenario. It injects the faults in the *swarm*, the configuration drawn from the seed.
+ * It also does the operator's part: it restarts nodes, and replaces those whose data is lost.
  * It destroys one disk at a time, and only while all nodes run, so a majority of the voters always keeps its data.
  */
 import { messageOf } from '@ottla/base';
@@ -41,7 +42,7 @@ export class MetadataNemesis {
     for (;;) {
       await control.pause(swarm.faultEveryMs * (0.5 + chance.below(100) / 100));
       if (this.#isOver) return;
-      this.#strike(chance.pick(swarm.faults));
+      this.#inject(chance.pick(swarm.faults));
     }
   }
 
@@ -60,7 +61,7 @@ export class MetadataNemesis {
     return running.length === members.length;
   }
 
-  #strike(fault: MetadataFault): void {
+  #inject(fault: MetadataFault): void {
     const { cluster, chance, control } = this.#options;
     const victim = chance.pick(cluster.members);
     const { machine } = victim;
@@ -144,7 +145,7 @@ export class MetadataNemesis {
     if (cluster.members.includes(member)) await this.#start(member);
   }
 
-  /** The start waits for a majority, and further faults may hit it. Only a failing store or a removal may make it fail. */
+  /** Starts the node, and reports a refused start as a violation, unless another fault or its removal explains it. */
   async #start(member: Member): Promise<void> {
     const result = await member.machine.start();
     if (result.kind !== 'refused' || this.#busy.has(member) || member === this.#leaving) return;

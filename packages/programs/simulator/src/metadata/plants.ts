@@ -1,6 +1,6 @@
 /**
  * Planted bugs of the metadata cluster. Each wraps an interface between the service and its ports, or between the
- * service and its clients. The service has no switches for them.
+ * service and its clients. The checks must find each of these deliberate bugs; its `swarm` overrides the drawn configuration to help.
  */
 import type { FileSystem } from '@ottla/base';
 import type { Watch } from '@ottla/metadata-core';

@@ -80,6 +80,7 @@ async function sendKeepAlives(
   }
 }
 
+/** Does one random thing in the session: creates an ephemeral key, resigns from a lock, or tries to take one. */
 async function useSession(
   name: string,
   context: ClientContext,

@@ -1,5 +1,6 @@
 /**
- * One run of a metadata cluster from one seed. Its nodes have only the role `metadata`.
+ * One run of a metadata cluster from one seed. Its nodes have only the role `metadata`. The *swarm* is the configuration drawn from
+ * the seed, the *nemesis* injects faults, and a *plant* is a deliberate bug that the checks must find.
  *
  *   start ─▶ safety phase (clients and faults) ─▶ end of faults ─▶ all clients get responses again ─▶ clients end
  *     ─▶ abandoned sessions have expired ─▶ all nodes have the same state ─▶ checkers
@@ -202,7 +203,7 @@ class MetadataSimulation {
     }
   }
 
-  /** Sessions without keep-alives expire. Then all nodes must have the same state. */
+  /** Waits until all sessions have expired, then checks that all nodes have the same state, with every acknowledged change. */
   async #settle(): Promise<void> {
     const images = () => this.#cluster.members.flatMap(({ machine }) => machine.node?.metadata.image() ?? []);
     const openSessions = () => Math.max(0, ...images().map((image) => image.coordination.sessions.size));
@@ -224,7 +225,7 @@ class MetadataSimulation {
     for (const problem of checkRevisions(history)) this.#report('revisions', problem);
   }
 
-  /** The invariants get each image of each process, also those from the replay of its log. */
+  /** Passes each image that this process publishes to the invariant checks, also those from the replay of its log. */
   #watchImages(node: number, service: MetadataService, log: ReplicatedLog): void {
     this.#startCount += 1;
     const life = this.#startCount;

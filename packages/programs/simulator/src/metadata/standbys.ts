@@ -11,10 +11,10 @@ import type { ClientContext } from './client-context.ts';
 import type { MetadataFault, MetadataSwarm } from './swarm.ts';
 
 const pollMs = 50;
-/** Their repairs change the members, which INV-VOTER-1 could not tell from a mistake. */
+/** Faults that these runs leave out: their repairs change the members, which INV-VOTER-1 could not tell from a bug. */
 const operatorFaults: readonly MetadataFault[] = ['members', 'wipe', 'bit-flip'];
 
-/** Each run has partitions, and many of them last longer than the two seconds after which a voter is lost. */
+/** Adds standbys and network partitions to the drawn configuration. Many outlast the two seconds after which a voter is lost. */
 export function withStandbys(swarm: MetadataSwarm, chance: SeededRandomness): MetadataSwarm {
   return {
     ...swarm,
@@ -43,7 +43,7 @@ export class Standbys {
     this.#context = context;
   }
 
-  /** Called for each image that a node publishes, with the log of that node. */
+  /** Checks INV-VOTER-1 on the newest committed membership, and counts replacements. Called for each image that a node publishes. */
   check(log: ReplicatedLog): void {
     const status = log.member?.status();
     if (status === undefined || !status.isMembershipCommitted || status.membership.outgoing.length > 0) return;

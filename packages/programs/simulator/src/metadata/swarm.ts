@@ -1,5 +1,5 @@
 /**
- * The parameters of a metadata cluster, drawn from the seed: the number of nodes, the faults, and the delays. A fifth
+ * The *swarm* of a metadata run is its configuration, drawn from the seed: the number of nodes, the faults, and the delays. A fifth
  * of the runs has no faults.
  */
 import type { SeededRandomness } from '@ottla/testing';
@@ -29,6 +29,7 @@ export interface MetadataSwarm {
   readonly standbys?: number;
   readonly faults: readonly MetadataFault[];
   readonly faultEveryMs: number;
+  /** How long the phase with faults lasts. */
   readonly safetyMs: number;
   readonly syncMsMax: number;
   readonly wireMsMax: number;
@@ -38,6 +39,7 @@ export interface MetadataSwarm {
   readonly snapshotChunkBytes: number;
   readonly snapshotEveryMs: number;
   readonly clients: number;
+  /** The number of key prefixes that the clients use, each with three keys. */
   readonly groups: number;
   readonly thinkMs: number;
   readonly sessionTimeoutMs: number;

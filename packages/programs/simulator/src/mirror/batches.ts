@@ -1,4 +1,4 @@
-/** Writes and reads batches directly on a replica. A script can so leave any transaction open, and costs less than clients. */
+/** Writes and reads batches directly on a replica. This is cheaper than clients, and can leave any transaction open. */
 import { type Offset, type ProducerId, releaseAll } from '@ottla/base';
 import type { Partition, WriteOutcome } from '@ottla/partitions';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
@@ -69,7 +69,7 @@ export interface Contents {
   readonly visible: ReadonlySet<number>;
 }
 
-/** Undefined if a fault, a deletion or a compaction has disturbed the read. */
+/** Reads all committed records of a replica. Undefined if a fault, a deletion or a compaction has disturbed the read. */
 export async function readContents(replica: Partition): Promise<Contents | undefined> {
   const { records, log, highWatermark: endOffset } = replica;
   const { startOffset } = records;

@@ -36,6 +36,7 @@ export function simulateMirror(options: RunOptions, rules: MirrorRules): Promise
 class MirrorSimulation {
   readonly #control: RunControl;
   readonly #chance: SeededRandomness;
+  /** The configuration drawn from the seed. */
   readonly #swarm: ClusterSwarm;
   readonly #history = new History();
   readonly #isTiered: boolean;
@@ -99,14 +100,17 @@ class MirrorSimulation {
     const control = this.#control;
     const { safetyMs } = this.#swarm;
     await this.#within('start', this.#setUp());
-    const nemeses = [this.#nemesis(this.#source, this.#target), this.#nemesis(this.#target, this.#source)];
+    const injectors = [
+      this.#createFaultInjector(this.#source, this.#target),
+      this.#createFaultInjector(this.#target, this.#source),
+    ];
     const isForced = this.#chance.chance(0.5);
-    const work = [...nemeses.map((nemesis) => nemesis.run()), this.#disturbLink()];
+    const work = [...injectors.map((injector) => injector.run()), this.#disturbLink()];
     if (isForced)
       work.push(control.pause(this.#chance.between(Math.floor(safetyMs / 2), safetyMs)).then(() => this.#promote()));
     await control.pass(safetyMs);
     this.#isWriting = false;
-    await this.#within('recovery', Promise.all([...nemeses.map((nemesis) => nemesis.heal()), ...work]));
+    await this.#within('recovery', Promise.all([...injectors.map((injector) => injector.heal()), ...work]));
     await this.#until('full-isr', () => unsettled(this.#source.cluster.members, this.#keys));
     if (!isForced) {
       await this.#until('mirror-liveness', () => this.#firstProblem((one) => this.#whyBehind(one)));
@@ -137,6 +141,7 @@ class MirrorSimulation {
     );
   }
 
+  /** Writes and deletes records on the source during the faults, and sometimes compares the mirror's leader with it. */
   async #write(): Promise<void> {
     const chance = this.#chance.stream('writes');
     const deletes = chance.pick([0, 0.02, 0.05]);
@@ -208,7 +213,7 @@ class MirrorSimulation {
     for (const one of this.#partitions) one.notePromoted();
   }
 
-  /** Every second id of the source's producers begins again at sequence 0. */
+  /** Checks that the promoted topics accept new producers that reuse the source's even or odd producer ids from sequence 0. */
   async #writeAsNewProducers(parity: number): Promise<void> {
     await this.#until('mirror-liveness', () =>
       this.#firstProblem(({ topic, index }) => {
@@ -261,7 +266,7 @@ class MirrorSimulation {
     await this.#within('comparison', Promise.all(checks));
   }
 
-  /** Resolves with false if the replica could not be read. */
+  /** Compares one replica of the mirror with the source. Resolves with false if the replica could not be read. */
   async #check(one: SourcePartition, replica: Partition): Promise<boolean> {
     // The image may be unavailable later, and a leader knows the end before it appends a marker there.
     const isKnown = this.#target.cluster.members.some(
@@ -286,7 +291,7 @@ class MirrorSimulation {
     if (leader !== undefined) one.observe(leader);
   }
 
-  /** No fault of this scenario makes the source lose a committed record. */
+  /** Reports a mirror that has stopped. None may, because no fault here makes the source lose a committed record. */
   #mustNotBeStopped(): void {
     for (const { name, mirror } of this.#target.image.topics.values())
       if (mirror !== undefined && mirror.reason !== '')
@@ -315,14 +320,14 @@ class MirrorSimulation {
     this.#control.report({ invariant, message });
   }
 
-  #nemesis({ name, cluster }: Site, other: Site): ClusterNemesis {
+  #createFaultInjector({ name, cluster }: Site, other: Site): ClusterNemesis {
     const control = this.#control;
     return new ClusterNemesis({
       cluster,
       time: control.time,
       history: this.#history,
       chance: this.#chance.stream(`nemesis of ${name}`),
-      // The copy advances only while both clusters work.
+      // Faults are less frequent than usual, because the copy advances only while both clusters work.
       swarm: { ...this.#swarm, faultEveryMs: this.#swarm.faultEveryMs + 500 },
       note: (what) => control.timeline.note('nemesis', what),
       pause: (delayMs) => control.pause(delayMs),

@@ -1,5 +1,5 @@
 /**
- * The records that were acknowledged with acks=all, and where they are.
+ * The *ledger* lists the records that were acknowledged with acks=all, so that the checks can search the disks for them.
  *
  * INV-COPY-1: no mistake on one machine makes another one delete an acknowledged record. So each record must be in the log of its
  * partition at the end. A record that only the machine with the mistake had may be lost. If that machine was only replaced by a clone, the
@@ -31,7 +31,7 @@ export class Ledger {
     this.#count += 1;
   }
 
-  /** A directory is taken out of service. Returns the records that are on none of the other disks, and no longer expects them. */
+  /** Stops expecting the records that none of the `held` sets has, and returns them. Called when a directory is given up. */
   excuseAllBut(held: readonly ReadonlySet<RecordId>[]): readonly RecordId[] {
     const excused = [...this.#expectedRecords].filter((id) => !held.some((records) => records.has(id)));
     for (const id of excused) this.#expectedRecords.delete(id);

@@ -1,5 +1,6 @@
 /**
- * The mistakes of an operator. Each begins in a settled cluster while producers write, and ends with the way out that the node advises.
+ * The mistakes of an operator. Each begins in a settled cluster while producers write, and ends with the remedy that the node advises.
+ * The *victim* is the node with which the mistake is made. To *excuse* it is to stop expecting the records that only it has.
  *
  * INV-COPY-2: of two processes with the same id, the one that the cluster does not use stops, and says why. A copy of the only voter does
  * not lead beside the voters that were added after it was made.
@@ -69,6 +70,7 @@ async function standIn(site: Site): Promise<void> {
   if (violation !== undefined) control.report(violation);
 }
 
+/** The victim's disk is reverted to an older snapshot. */
 async function revert(site: Site): Promise<void> {
   const image = await olderImage(site);
   await returnAfterOutage(site, () => site.victim.machine.revertTo(image));
@@ -193,7 +195,7 @@ async function leadWhileCutOff(site: Site, newer: DiskImage): Promise<void> {
   if (result.kind === 'refused' && identityCodeOf(result.error) === 'forked') machine.revertTo(newer);
 }
 
-/** A snapshot that the cluster can tell from the directory: the victim restarts after it, or runs until its next mark. */
+/** Snapshots the victim's disk, then restarts it or waits for its next directory mark, so that the snapshot is detectably old. */
 async function olderImage(site: Site): Promise<DiskImage> {
   const { control, chance } = site.options;
   const { machine, supervisor } = site.victim;

@@ -1,4 +1,4 @@
-/** Planted bugs of the runs with mistakes. Each takes away the protection against one mistake, and has the story in which it matters. */
+/** Planted (deliberate) bugs for the `mistakes` scenario. Each removes the protection against one mistake of an operator. */
 import { type RpcChannel, RpcError, type RpcNetwork } from '@ottla/base';
 import { type MetadataPlanner, plan } from '@ottla/metadata-core';
 import { voterResponseMsMax } from '@ottla/metadata-service';
@@ -7,7 +7,7 @@ import type { Plant } from '../world/plant.ts';
 import type { Mistake } from './mistakes.ts';
 import type { Setup } from './site.ts';
 
-/** Replaces what the seed has drawn. */
+/** The layout and the mistakes of one run. A planted bug has a fixed story that exposes it; other runs draw one from the seed. */
 export interface Story extends Setup {
   readonly mistakes: readonly Mistake[];
 }

@@ -9,7 +9,9 @@ import type { Story } from './plants.ts';
 import { Site } from './site.ts';
 
 interface MistakesOptions extends RunOptions {
+  /** A deliberate bug that the checks must find. */
   readonly plant?: Plant | undefined;
+  /** A fixed cluster layout and list of mistakes. Default: they are drawn from the seed. */
   readonly story?: Story | undefined;
 }
 
@@ -57,6 +59,7 @@ function drawStory(chance: SeededRandomness): Story {
   return { layout, minInsyncReplicas: chance.pick([1, 2]), mistakes: drawn };
 }
 
+/** Makes one mistake while producers write. Then it checks that writes succeed again, and that no acknowledged record is lost. */
 async function play(site: Site, mistake: Mistake): Promise<void> {
   const { control } = site.options;
   site.startWriting();

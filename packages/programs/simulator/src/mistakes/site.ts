@@ -38,8 +38,9 @@ const topicNames = ['single', 'double', 'triple'];
 export class Site {
   readonly cluster: Cluster;
   readonly victim: Member;
+  /** The acknowledged records, which `check` expects on the brokers' disks. */
   readonly ledger: Ledger = new Ledger();
-  /** The victim of the layout `grown`, from the time when it was the only voter. */
+  /** In the `grown` layout, a copy of the victim's disk from the time when it was the only voter. */
   soleVoterCopy: DiskImage | undefined;
   readonly options: SiteOptions;
   #topicIds: readonly string[] = [];
@@ -118,7 +119,7 @@ export class Site {
     return this.await(recordsOn(machine.snapshot().disk, this.#topicIds, options !== undefined));
   }
 
-  /** The directory that serves as the victim is out of service. Returns the acknowledged records that the other brokers lack. */
+  /** Stops expecting the acknowledged records that the other brokers lack, and returns them. Called when the victim's disk is given up. */
   async excuseVictim(): Promise<readonly string[]> {
     // Acknowledgements that are on their way still count.
     await this.options.control.pass(50);

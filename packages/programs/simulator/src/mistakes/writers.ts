@@ -1,4 +1,4 @@
-/** One producer for each topic, whose acknowledged records go into a ledger. */
+/** Runs one producer for each topic, and adds each acknowledged record to the `Ledger`, the list of records that must survive. */
 import { messageOf, silentLogger } from '@ottla/base';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import { Producer } from '@ottla/producer';

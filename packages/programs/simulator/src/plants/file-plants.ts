@@ -1,4 +1,4 @@
-/** Planted bugs in the file system. */
+/** *Plants* in the file system: deliberate bugs that the checks must find. `swarm` overrides the drawn configuration to expose one. */
 import type { FileSystem } from '@ottla/base';
 import { groupId } from '../workload/group-calls.ts';
 import type { Plant } from '../world/plant.ts';

@@ -1,4 +1,4 @@
-/** Planted bugs in the network, which change requests before the broker gets them. */
+/** *Plants* (deliberate bugs that the checks must find) that change Kafka requests before the broker gets them. */
 import type { ByteNetwork, ConnectionHandler } from '@ottla/base';
 import {
   ApiKey,

@@ -17,7 +17,7 @@ export interface Attempt {
   readonly beganMs: number;
   /** When the handler ended, its signal was aborted, or its process was killed. */
   endedMs: number;
-  /** `returned`: the worker has not reported that the acceptance failed. `doubtful`: it has, or could not any more. */
+  /** `returned`: the handler succeeded. `doubtful`: it succeeded, but the broker may not have accepted the job. */
   result: 'running' | 'returned' | 'doubtful' | 'failed';
   /** The worker has given the job back without using the attempt, so the next one may have the same number. */
   isUncounted?: boolean;
@@ -32,20 +32,20 @@ export class QueueHistory {
   readonly dead: Set<string> = new Set();
   /** The attempts that those jobs have used, by their dead letters. */
   readonly attemptsOfDead: Map<string, number> = new Map();
-  /** The planned times of a schedule's records, by their ids, with the number of runs that each replaces. */
+  /** The planned times of a schedule's records, by their ids, with the number of missed firings that each replaces. */
   readonly runs: Map<string, { readonly plannedMs: number; readonly missed: number }> = new Map();
 
-  /** Whether the schedule has a run at or after this time. */
+  /** Whether the schedule has fired for a planned time at or after this one. */
   hasRunSince(wallMs: number): boolean {
     return [...this.runs.values()].some(({ plannedMs }) => plannedMs >= wallMs);
   }
 
-  /** `everyMs` is the interval of the schedule. */
+  /** Returns the violations in the attempts, the ends of the jobs, and the firings of the schedule, whose interval is `everyMs`. */
   check(limits: {
     readonly attemptsMax: number;
     readonly everyMs: number;
     readonly orderByKey?: boolean | undefined;
-    /** No worker was killed, or cut off for as long as a lock lasts. Then each attempt needs a start (INV-QUEUE-2). */
+    /** No worker was killed, or cut off for as long as a lock lasts. Then each counted attempt must have run (INV-QUEUE-2). */
     readonly workersLive?: boolean;
   }): Violation[] {
     const violations: Violation[] = [];

@@ -72,6 +72,7 @@ export class JobHistory {
     return violations;
   }
 
+  /** Checks that the job's final status agrees with its events, its cancellation, its failures and the result that clients saw. */
   #checkEnd(job: TrackedJob, end: JobStatus | undefined, violate: Violate): void {
     const events = this.events.get(job.id ?? '') ?? [];
     const type = end?.state === 'dead' ? 'failed' : end?.state;
@@ -111,8 +112,8 @@ function checkAttempt({ job, attempt, beganMs, wallMs }: JobAttempt, violate: Vi
 }
 
 /**
- * The jobs that were added since this one were all acquired since then, however late their deliveries have arrived. One window
- * was open at that moment, and permits of the window before may still have been on their way.
+ * Checks the queue's rate limit on the jobs that were added since this one: all were acquired since then, however late they arrived.
+ * Two more windows are allowed: the one that was open at that moment, and the one before, whose permits may have been in flight.
  */
 function checkRate({ job, beganMs }: JobAttempt, earlier: readonly JobAttempt[], violate: Violate): void {
   const count = 1 + earlier.filter((other) => other.job.sentMs >= job.sentMs).length;
@@ -121,6 +122,7 @@ function checkRate({ job, beganMs }: JobAttempt, earlier: readonly JobAttempt[],
     violate('queue-rate', job, `was attempt ${count} within ${spanMs} ms`);
 }
 
+/** Checks an attempt against earlier ones: one holder for each job or custom id, and the concurrency, order and rate of its key. */
 function checkNeighbours(
   one: JobAttempt,
   earlier: readonly JobAttempt[],

@@ -41,6 +41,7 @@ export class JobWorkload implements ClusterExtension {
     };
   }
 
+  /** Overrides the drawn configuration as `QueueWorkload` does, but keeps the clock jumps and adds connection resets. */
   swarm(drawn: ClusterSwarm): Partial<ClusterSwarm> {
     const { settings, ...usual } = new QueueWorkload({ orderByKey: true }).swarm(drawn);
     return {
@@ -50,6 +51,7 @@ export class JobWorkload implements ClusterExtension {
     };
   }
 
+  /** Starts the event listener, two clients that add jobs, one that cancels, promotes and redrives them, and two workers. */
   start(clients: Clients, context: Context): void {
     context.catalog.hide(`dlq.${jobsTopic}`);
     this.#context = context;
@@ -59,16 +61,17 @@ export class JobWorkload implements ClusterExtension {
     clients.add(2, 'worker', (name, own) => new JobRunner(name, own, this.#setting));
   }
 
+  /** Tracks the highest wall time so far. The clock can jump back, so a delayed job is early only if it precedes this time. */
   step(): void {
     const { history } = this.#setting;
     history.highestWallMs = Math.max(history.highestWallMs, this.#context?.clock.wallMs() ?? 0);
   }
 
   healed(): void {
-    // No rule depends on that time.
+    // Called when the faults end. This workload has nothing to do then.
   }
 
-  /** Finishes all jobs, and looks each one up. After the loss of power, each must have the same end. */
+  /** Finishes all jobs, and records each one's status. It is called before and after all nodes lose power, and both must agree. */
   async readAll(context: Context): Promise<void> {
     const { history, options } = this.#setting;
     this.#finalReads += 1;
@@ -84,7 +87,7 @@ export class JobWorkload implements ClusterExtension {
           .slice(from, from + 50)
           .map(async (job) => job.ends.push(await retryForever(context, () => queue.getJob(job.id as string)))),
       );
-    // A call of the listener may still wait for its timeout.
+    // Give the listener up to ten seconds to see each job's last event: one of its calls may still wait for its timeout.
     const isBehind = (): boolean =>
       jobs.some(
         ({ id = '', ends: [end] }) =>
@@ -100,12 +103,14 @@ export class JobWorkload implements ClusterExtension {
     }
   }
 
+  /** Returns the first ten violations of the rules in `job-history.ts`. A simulation without any attempt fails too. */
   check(): readonly Violation[] {
     const { history } = this.#setting;
     if (history.attempts.length === 0) return [{ invariant: 'queue-traffic', message: 'no job was attempted' }];
     return history.check(this.#keyConcurrency).slice(0, 10);
   }
 
+  /** Sets the topic's retention, and starts to record the queue's events. No job is added before that. */
   async #listen(context: Context): Promise<Queue<string>> {
     const { history, options } = this.#setting;
     const admin = new Admin(clientOptionsOf('listener', 'admin', context));
@@ -126,7 +131,7 @@ export class JobWorkload implements ClusterExtension {
     return queue;
   }
 
-  /** The workers of the faulty phase are too slow to exceed a rate by much, so only these jobs show that the limits hold. */
+  /** Tests priorities and rate limits with bursts of jobs. During the faults, the workers are too slow to exceed a rate by much. */
   async #runBursts(context: Context, queue: Queue<string>): Promise<void> {
     const { history } = this.#setting;
     const [normal, urgent] = (await this.#runBurst(context, queue, burstKey, 12)).slice(-2);
@@ -165,7 +170,7 @@ export class JobWorkload implements ClusterExtension {
     while (!(await retryForever(context, () => this.#promoteAll(queue)))) await pause(context, 250);
   }
 
-  /** Resolves with whether all jobs have ended. A clock that has gone back an hour would make delayed ones wait for that hour. */
+  /** Makes delayed jobs due now, because the clock may have gone back an hour. Resolves with whether all jobs have ended. */
   async #promoteAll(queue: Queue<string>): Promise<boolean> {
     for (const { id, data = '' } of (await queue.listJobs('delayed')).jobs) {
       this.#setting.history.jobs.get(data)?.requested.add('promote');

@@ -1,4 +1,4 @@
-/** Planted bugs of queues. Each breaks another rule of `history.ts`. */
+/** Planted (deliberate) bugs of queues. Each breaks one rule of `history.ts`; `swarm` overrides the drawn configuration to expose it. */
 import { adminService, peerSharesService, queuesService, schedulesService, WorkVerdict } from '@ottla/rpc';
 import type { ClusterPlant } from '../cluster/plants/cluster-plant.ts';
 import type { ClusterSwarm } from '../cluster/swarm.ts';
@@ -122,7 +122,7 @@ const planted: readonly (readonly [Plant & Partial<ClusterPlant>, number])[] = [
   ],
 ];
 
-/** The same for the rules of `job-history.ts`. Only even seeds have its workload. */
+/** Bugs that break the rules of `job-history.ts`. Only even seeds run its workload. */
 const plantedInJobs: typeof planted = [
   [
     {
@@ -162,7 +162,7 @@ const plantedInJobs: typeof planted = [
   ],
 ];
 
-/** The numbers of a stored run, as `page-codec.ts` of the queue's core describes them. */
+/** A stored range of consecutive jobs with the same state. `page-codec.ts` of the queue's core describes its fields and bits. */
 interface StoredRun {
   state: number;
   worker: number[];
@@ -215,7 +215,7 @@ function varintOf(value: number): number[] {
 /** For bugs that show only if the leader changes while a job is held. */
 const manyLeaders: Partial<ClusterSwarm> = { faults: ['planned-restart', 'kill'], faultEveryMs: 600, safetyMs: 11_000 };
 
-/** The same for the rules of `stall-history.ts`, whose workload the seeds 5, 13, 21 and so on have. */
+/** Bugs that break the rules of `stall-history.ts`. Only the seeds 5, 13, 21 and so on run its workload. */
 const plantedInStalls: typeof planted = [
   [
     {
@@ -266,7 +266,7 @@ const plantedInStalls: typeof planted = [
 
 const all = [...planted, ...plantedInJobs, ...plantedInStalls];
 
-/** A short run in which leaders change. */
+/** The configuration for all these bugs: a short simulation in which leaders change. */
 const swarm: Partial<ClusterSwarm> = {
   faults: ['kill'],
   faultEveryMs: 2500,

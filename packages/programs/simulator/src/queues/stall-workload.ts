@@ -32,20 +32,22 @@ export class StallWorkload implements ClusterExtension {
   readonly #history = new StallHistory();
   #finalReads = 0;
 
-  /** The run is longer than usual, because about four locks must expire, one after another, before a job exceeds `maxStalls`. */
+  /** Overrides the drawn configuration with a longer run: about four locks must expire in turn before a job exceeds `maxStalls`. */
   swarm(drawn: ClusterSwarm): Partial<ClusterSwarm> {
     return { ...new QueueWorkload({ orderByKey: true }).swarm(drawn), safetyMs: drawn.safetyMs + 14_000 };
   }
 
+  /** Starts one client that adds jobs, and three workers. */
   start(clients: Clients): void {
     clients.add(1, 'adder', (name, context) => new Adder(name, context));
     clients.add(3, 'worker', (name, context) => new CrashingWorker(name, context, this.#history));
   }
 
   healed(): void {
-    // No rule depends on that time.
+    // Called when the faults end. This workload has nothing to do then.
   }
 
+  /** Finishes the remaining jobs with a worker that never crashes. The first call also counts the starts and stalls for the report. */
   async readAll(context: Context): Promise<void> {
     const history = this.#history;
     this.#finalReads += 1;
@@ -58,6 +60,7 @@ export class StallWorkload implements ClusterExtension {
     for (const _ of history.deaths) context.history.tally.add('job dead of stalls');
   }
 
+  /** Returns the first ten violations of the rules in `stall-history.ts`. A simulation without any attempt fails too. */
   check(): readonly Violation[] {
     if (this.#history.starts.length === 0) return [{ invariant: 'queue-traffic', message: 'no job was attempted' }];
     return this.#history.check().slice(0, 10);
@@ -132,6 +135,7 @@ class WorkerProcess {
     if (this.#running.delete(start)) start.endedMs = this.#context.clock.monotonicMs();
   }
 
+  /** Counts how often the worker tells the broker that it begins each job. Returns false after a crash, which drops the request. */
   #observeRequest({ outcomes }: WorkRequest): boolean {
     if (this.hasCrashed) return false;
     const { announcements } = this.#history;

@@ -1,4 +1,7 @@
-/** Clients of `ottla/queue`: they add jobs with keys and delays, work on them and fail, while a schedule adds further ones. */
+/**
+ * The workload of the `queues` scenario. Clients of `ottla/queue` add jobs with keys and delays, and workers finish or fail them. A
+ * schedule also fires every second; each firing adds one job to the `runs` topic. `history.ts` has the rules that are checked.
+ */
 import { messageOf } from '@ottla/base';
 import { type Job, OttlaClientError, type Queue, type QueueOptions, RejectJobError } from '@ottla/queue';
 import type { Violation } from '../checkers/violation.ts';
@@ -13,23 +16,23 @@ import { type Attempt, type JobData, QueueHistory } from './history.ts';
 import { drain, pause, queueOf } from './queue-clients.ts';
 
 const topic = 'jobs';
-const runsTopic = 'runs';
+const firingsTopic = 'runs';
 const partitions = 2;
 const attemptsMax = 4;
 const everyMs = 1_000;
-/** Longer than all faults of a run. */
-const lastingLockMs = 40_000;
+/** A lock duration that outlasts all faults of a simulation, so that no lock expires. */
+const neverExpiringLockMs = 40_000;
 const keys = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
 
 export class QueueWorkload implements ClusterExtension {
   readonly topics: ReadonlyMap<string, number> = new Map([
     [topic, partitions],
-    [runsTopic, 1],
+    [firingsTopic, 1],
   ]);
   readonly keys: ClusterExtension['keys'] = [
     partitionKey(topic, 0),
     partitionKey(topic, 1),
-    partitionKey(runsTopic, 0),
+    partitionKey(firingsTopic, 0),
   ];
   readonly #history = new QueueHistory();
   readonly #jobOptions: QueueOptions;
@@ -43,16 +46,16 @@ export class QueueWorkload implements ClusterExtension {
       attempts: attemptsMax,
       backoff: { delay: 50 },
       orderByKey,
-      ...(workersLive && { lockDuration: lastingLockMs }),
+      ...(workersLive && { lockDuration: neverExpiringLockMs }),
     };
   }
 
-  /** Of the other clients, only one producer and one consumer remain. */
+  /** Overrides the configuration drawn from the seed: a longer fault phase, and only one producer and consumer of the default clients. */
   swarm({ safetyMs, faults }: ClusterSwarm): Partial<ClusterSwarm> {
     return {
       settings: { 'offsets.topic.num.partitions': '2', 'default.replication.factor': '3', 'min.insync.replicas': '2' },
       safetyMs: safetyMs + 4_000,
-      // A clock that goes back an hour makes delayed jobs wait for that hour.
+      // Leave out jumps of the wall clock: if it went back an hour, delayed jobs would wait for that hour.
       faults: [...faults.filter((fault) => fault !== 'wall-jump'), ...(this.#workersLive ? ['reset' as const] : [])],
       resetsClients: this.#workersLive,
       flushPolicy: 'group',
@@ -70,18 +73,22 @@ export class QueueWorkload implements ClusterExtension {
     };
   }
 
+  /** Starts two clients that add jobs, and three workers. The default clients are kept away from the dead-letter topic. */
   start(clients: Clients, { catalog }: Context): void {
     catalog.hide(`dlq.${topic}`);
     clients.add(2, 'adder', (name, context) => new Adder(name, context, this.#history, this.#workersLive));
-    const Worker = this.#workersLive ? LastingWorker : JobWorker;
+    const Worker = this.#workersLive ? UnkillableWorker : JobWorker;
     clients.add(3, 'worker', (name, context) => new Worker(name, context, this.#history, this.#jobOptions));
   }
 
   healed(): void {
-    // No rule depends on that time.
+    // Called when the faults end. This workload has nothing to do then.
   }
 
-  /** Finishes all jobs, and reads the dead letters and the runs. After the loss of power, nothing may come again. */
+  /**
+   * Finishes the remaining jobs, then records the dead letters and the schedule's firings in the history. It is called twice, before and
+   * after all nodes lose power. If a finished job is delivered again in the second call, `check` reports it.
+   */
   async readAll(context: Context): Promise<void> {
     const history = this.#history;
     this.#finalReads += 1;
@@ -98,19 +105,20 @@ export class QueueWorkload implements ClusterExtension {
       history.attemptsOfDead.set(data.name, Number(headers['__dlq.errors.delivery.count']));
     });
     await drain(deadLetters, context);
-    const runs = queueOf<string>(runsTopic, client, context, { deadLetterTopic: false });
-    runs.work(({ id, headers }) =>
+    const firings = queueOf<string>(firingsTopic, client, context, { deadLetterTopic: false });
+    firings.work(({ id, headers }) =>
       history.runs.set(id, {
         plannedMs: Number(headers['ottla-planned-at']),
         missed: Number(headers['ottla-missed-runs']),
       }),
     );
-    // Wait for one more run of the schedule. If it has stopped, this loop never ends, and the final read fails by its timeout.
+    // Wait until the schedule fires once more, unless it was removed. If it is stuck, the timeout of the final read reports that.
     const sinceMs = context.clock.wallMs();
-    while (!history.hasRunSince(sinceMs) && (await runs.schedules().catch(() => undefined))?.length !== 0)
+    while (!history.hasRunSince(sinceMs) && (await firings.schedules().catch(() => undefined))?.length !== 0)
       await pause(context, recoveryCheckMs);
-    while ((await runs.unschedule('tick').catch(() => undefined)) === undefined) await pause(context, recoveryCheckMs);
-    await drain(runs, context);
+    while ((await firings.unschedule('tick').catch(() => undefined)) === undefined)
+      await pause(context, recoveryCheckMs);
+    await drain(firings, context);
     const { tally } = context.history;
     if (this.#finalReads > 1) return;
     for (const _ of history.added) tally.add('job added');
@@ -119,6 +127,7 @@ export class QueueWorkload implements ClusterExtension {
     for (const { result } of history.attempts) tally.add(`attempt ${result}`);
   }
 
+  /** Returns the first ten violations of the queue's rules. A simulation in which no job was attempted fails too. */
   check(): readonly Violation[] {
     if (this.#history.attempts.length === 0) return [{ invariant: 'queue-traffic', message: 'no job was attempted' }];
     return this.#history
@@ -127,6 +136,7 @@ export class QueueWorkload implements ClusterExtension {
   }
 }
 
+/** Starts a worker that calls `handle` for each job, and records the start, the end and the result of each attempt. */
 function work(
   queue: Queue<JobData>,
   worker: string,
@@ -175,10 +185,11 @@ function work(
   queue.work(handler, { concurrency: 3, onError });
 }
 
+/** Creates the schedule, then adds batches of jobs. Some jobs have a key or a delay. */
 class Adder extends BaseActor {
   readonly #history: QueueHistory;
   readonly #jobs: Queue<JobData>;
-  readonly #runs: Queue<string>;
+  readonly #firings: Queue<string>;
   readonly #addsSingleAttempts: boolean;
   #hasSchedule = false;
   #serial = 0;
@@ -189,7 +200,7 @@ class Adder extends BaseActor {
     this.#addsSingleAttempts = addsSingleAttempts;
     this.#history = history;
     this.#jobs = queueOf(topic, name, context);
-    this.#runs = queueOf(runsTopic, name, context);
+    this.#firings = queueOf(firingsTopic, name, context);
   }
 
   override get acknowledged(): number {
@@ -198,12 +209,12 @@ class Adder extends BaseActor {
 
   override async run(): Promise<void> {
     await super.run();
-    await Promise.all([this.#jobs.close(), this.#runs.close()]);
+    await Promise.all([this.#jobs.close(), this.#firings.close()]);
   }
 
   async step(): Promise<void> {
     if (!this.isWorking()) return;
-    if (!this.#hasSchedule) await this.#runs.schedule('tick', { every: everyMs }, 'tick');
+    if (!this.#hasSchedule) await this.#firings.schedule('tick', { every: everyMs }, 'tick');
     this.#hasSchedule = true;
     const { random, context } = this;
     const jobs = Array.from({ length: random.between(1, 8) }, () => {
@@ -222,6 +233,7 @@ class Adder extends BaseActor {
   }
 }
 
+/** A worker that sometimes takes seconds for a job, and fails or rejects a fifth of its attempts. */
 class JobWorker extends BaseActor {
   readonly #queue: Queue<JobData>;
 
@@ -250,7 +262,8 @@ class JobWorker extends BaseActor {
   }
 }
 
-class LastingWorker extends JobWorker {
+/** A worker that ignores the `client-kill` fault. It keeps its jobs, and runs beside the worker that was meant to replace it. */
+class UnkillableWorker extends JobWorker {
   override kill(): void {
     this.note('continues beside its replacement');
   }

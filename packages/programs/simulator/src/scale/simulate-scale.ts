@@ -74,7 +74,7 @@ class ScaleRun {
   async #operate(): Promise<void> {
     const { brokers } = this.#center;
     await this.#await('the start', this.#center.start(brokers));
-    await this.#whenWhole();
+    await this.#whenFullyReplicated();
     await this.#step('creation', () => this.#await('the creation', this.#traffic.createTopics(this.#options)));
     const { leaderId } = this.#center.metadata.quorum.local();
     const lostRack = brokers.find(({ id }) => id === leaderId)?.rack;
@@ -84,7 +84,7 @@ class ScaleRun {
     await this.#await('the question to all leaders', this.#traffic.countRecords());
     await this.#stepWithWrites('return of the rack', async () => {
       await this.#await('the start of the rack', this.#center.restorePower(lost));
-      await this.#whenWhole();
+      await this.#whenFullyReplicated();
     });
     await this.#stepWithWrites('rolling restart', async () => {
       for (const hostId of new Set(brokers.map((broker) => broker.hostId)))
@@ -121,10 +121,10 @@ class ScaleRun {
         message: `${unwritable.length} partitions take no writes after the stop of a host`,
       });
     await this.#await('the start of a host', this.#center.start(host));
-    await this.#whenWhole();
+    await this.#whenFullyReplicated();
   }
 
-  async #whenWhole(): Promise<void> {
+  async #whenFullyReplicated(): Promise<void> {
     const areReady = (): boolean => this.#center.brokers.every(({ machine }) => machine.node?.broker.ready === true);
     if (!(await this.#control.until(waitMsMax, checkMs, areReady))) throw new Error('not all brokers became ready');
     await this.#whenAll(
@@ -155,6 +155,7 @@ class ScaleRun {
     });
   }
 
+  /** Runs one step of the scenario, records its figures, and checks the placement of the replicas afterwards. */
   async #step(name: string, work: () => Promise<void>): Promise<void> {
     const { time, timeline } = this.#control;
     const startMs = time.elapsedMs;

@@ -18,7 +18,7 @@ export class SchemaHistory {
   readonly violations: Violation[] = [];
   readonly #texts = new Map<number, string>();
 
-  /** An id never changes its meaning, and no two schemas get one version. */
+  /** Records a registration. Checks that its id was not given to another schema, and that its version was not either. */
   acknowledged({ id, subject, version, text }: RegisteredSchema): Registration {
     const meaning = this.#texts.get(id) ?? text;
     this.#texts.set(id, meaning);
@@ -31,7 +31,7 @@ export class SchemaHistory {
     return registration;
   }
 
-  /** Every node knows each acknowledged change, at once and for ever. */
+  /** Checks one node's responses about a registration: every node must show each acknowledged change, at once and for ever. */
   responded(host: string, { id, subject, version, text, state }: Registration, { byId, byVersion }: Responses): void {
     const what = `"${text}" (id ${id}, version ${version} of ${subject}) on ${host}`;
     for (const found of [byId, byVersion])
@@ -44,7 +44,7 @@ export class SchemaHistory {
       this.#violate('schema-returned', `${what} was ${state}, and is back`);
   }
 
-  /** Each version was checked against the one before it, whichever nodes received them. */
+  /** Checks that each version of a subject is compatible with the one before it, whichever nodes received them. */
   chainRead(versions: readonly RegisteredSchema[]): void {
     for (const [index, { text }] of versions.entries()) {
       const before = versions[index - 1]?.text;

@@ -58,6 +58,7 @@ export class Registries {
     return service;
   }
 
+  /** Stands in for the schema workers: after a delay, it checks compatibility with `follows`, or uses the text as the fingerprint. */
   readonly #run = async (_kind: string, job: SchemaJobs['identify' | 'compare']['input']): Promise<unknown> => {
     await new Promise<void>((resolve) => this.#timers.after(schemaCheckMs, resolve));
     const { type, text } = job.schema;

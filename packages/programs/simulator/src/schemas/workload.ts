@@ -33,7 +33,7 @@ export class SchemaWorkload implements ClusterExtension {
     this.#plant = plant;
   }
 
-  /** Of the other clients, only one producer and one consumer remain. Slow links are enough to find each planted bug. */
+  /** Overrides the drawn configuration: only one default producer and consumer and, for a planted bug, no fault but slow links. */
   swarm(): Partial<ClusterSwarm> {
     return {
       ...(this.#plant === undefined ? {} : { faults: ['slow-link'], safetyMs: 8000, wireMs: [1, 30], thinkMs: 60 }),
@@ -57,10 +57,10 @@ export class SchemaWorkload implements ClusterExtension {
   }
 
   healed(): void {
-    // No rule depends on that time.
+    // Called when the faults end. This workload has nothing to do then.
   }
 
-  /** Runs before and after the loss of power on all nodes. A node without a leader is asked again. */
+  /** Checks every registration, and the order of the `chain` subject, on every node. Retries a node until it responds. */
   async readAll({ timers }: Context): Promise<void> {
     if (this.#shared === undefined) return;
     const { history, registries, members } = this.#shared;
@@ -80,6 +80,7 @@ export class SchemaWorkload implements ClusterExtension {
     await Promise.all(members().map(read));
   }
 
+  /** Returns the first ten violations. A simulation in which no schema was registered fails too. */
   check(): readonly Violation[] {
     const idle = { invariant: 'schema-traffic', message: 'no schema was registered' };
     return this.#history.registrations.length === 0 ? [idle] : this.#history.violations.slice(0, 10);
@@ -97,6 +98,7 @@ class SchemaClient extends BaseActor {
     this.#shared = shared;
   }
 
+  /** Registers or deletes a schema at a random node, and checks that all nodes show the change. Sometimes it takes a snapshot. */
   async step(): Promise<void> {
     const { history, registries, members } = this.#shared;
     const member = this.random.pick(members());
@@ -129,7 +131,7 @@ class SchemaClient extends BaseActor {
     return registration;
   }
 
-  /** A permanent deletion frees the number of a version, so only subjects with one version get it. */
+  /** Soft-deletes a version, or deletes it for good the second time. Not so in `shared`, where its number would be reused. */
   async #delete(member: Member, registration: Registration): Promise<Registration> {
     const { subject, version, state } = registration;
     if (state !== 'live' && (state !== 'deleted' || subject === 'shared')) return registration;

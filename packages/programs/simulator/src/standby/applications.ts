@@ -54,6 +54,7 @@ interface ApplicationOptions {
 export class Applications {
   isWriting = true;
   readonly options: ApplicationOptions;
+  /** The running client processes. Ending a `Life` stops its timers and connections, like a kill. */
   readonly #processes = new Set<Life>();
   #isKilled = false;
 
@@ -114,7 +115,7 @@ export class Applications {
     });
   }
 
-  /** Like a stream application, it deletes records before the standby has them. */
+  /** Writes records and soon deletes them, as a stream application does, often before the standby has them. */
   #purge(client: SiteClient): Promise<void> {
     const producer = new Producer(client);
     const admin = new Admin(client);
@@ -151,6 +152,7 @@ export class Applications {
   }
 }
 
+/** Copies `inputs` to `results` exactly once, in transactions. */
 async function copy(client: SiteClient): Promise<void> {
   const producer = new Producer({ ...client, transactionalId: 'copier' });
   const consumer = new Consumer({

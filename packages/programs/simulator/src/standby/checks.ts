@@ -14,7 +14,7 @@ export async function valuesOf(site: PairedSite, topic: string): Promise<string[
   return values;
 }
 
-/** The invariant of mistakes: the site that has made none still has these inputs, and the topic that was created just before. */
+/** After an operator's mistake on the other site, checks that this site still has these inputs and the newer topic. */
 export async function whyNotKept(
   site: PairedSite,
   inputs: Iterable<string>,
@@ -26,6 +26,7 @@ export async function whyNotKept(
   return lost === undefined ? undefined : `${site.name} has given up the acknowledged input ${lost}`;
 }
 
+/** Checks that each confirmed input is stored and copied exactly once, that compaction lost no key, and that each job has run. */
 export async function whyNotExact(
   site: PairedSite,
   confirmed: Confirmed,
@@ -64,7 +65,7 @@ export async function whyDifferent(primary: PairedSite, standby: PairedSite): Pr
   return undefined;
 }
 
-/** Replicas compact at different times. So only the last value of a key counts, or the records that none has compacted. */
+/** A replica as comparable text. Replicas compact at different times, so it has each key's last value, or the uncompacted records. */
 async function textOf(replica: Partition, compactedEnd: number): Promise<string> {
   const contents = await readContents(replica);
   const records = new Map<string | number, string>();

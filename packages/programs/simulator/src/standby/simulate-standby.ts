@@ -2,6 +2,7 @@
  * One run of two paired clusters from one seed. Applications work on the primary, through a planned switch, a disaster with its way back,
  * a drill and an operator's mistake, in a drawn order. During each step, both clusters and the network between them have faults.
  * A run with `onlyMistakes` has small sites, one writer and no faults, so that hundreds of seeds are affordable.
+ * The *swarm* is the configuration drawn from the seed, and a *plant* is a deliberate bug that the checks must find.
  */
 import { messageOf } from '@ottla/base';
 import type { SitePhase } from '@ottla/metadata-core';
@@ -131,7 +132,7 @@ class StandbySimulation {
       this.#report('standby-switch', 'a planned switch has set records aside');
   }
 
-  /** In half of the runs the old site is only cut off, and goes on with its applications. */
+  /** Powers the primary off or cuts it off, and promotes the standby. The old primary must then set aside the inputs that are undone. */
   async #disaster(): Promise<void> {
     const lost = this.#primary;
     const next = this.#standby;
@@ -170,6 +171,7 @@ class StandbySimulation {
     });
   }
 
+  /** Runs applications on the standby during a failover drill, checks their results, and ends the drill. */
   async #drill(): Promise<void> {
     const site = this.#standby;
     const applications = await this.#withFaults('drill start', [this.#primary, site], async () => {
@@ -189,7 +191,7 @@ class StandbySimulation {
     applications.kill();
   }
 
-  /** No mistake on one site makes the other one delete an acknowledged record. */
+  /** Makes an operator's mistake on one site, checks that the other site keeps its acknowledged records, and repairs the pair. */
   async #mistake(): Promise<void> {
     const control = this.#control;
     const isOnPrimary = this.#chance.chance(0.67);
@@ -298,20 +300,21 @@ class StandbySimulation {
     );
   }
 
+  /** Runs `work` while these sites have faults. Resolves when the work is done and the faults have ended. */
   async #withFaults<Result>(step: string, sites: readonly PairedSite[], work: () => Promise<Result>): Promise<Result> {
     const control = this.#control;
     control.timeline.note('operator', step);
     this.#history.tally.add(step);
     if (this.#onlyMistakes) return work();
-    const nemeses = sites.map((site) => this.#nemesis(site, step));
-    for (const nemesis of nemeses) void nemesis.run();
+    const injectors = sites.map((site) => this.#createFaultInjector(site, step));
+    for (const injector of injectors) void injector.run();
     if (this.#swarm.faults.length > 0 && this.#chance.chance(0.3))
       void control
         .pause(this.#chance.below(faultsMs))
         .then(() => this.#primary.cluster.stall(this.#primary.linksTo(this.#standby)));
     const [result] = await Promise.all([
       control.pause(this.#chance.below(1000)).then(work),
-      control.pause(faultsMs).then(() => Promise.all(nemeses.map((nemesis) => nemesis.heal()))),
+      control.pause(faultsMs).then(() => Promise.all(injectors.map((injector) => injector.heal()))),
     ]);
     return result;
   }
@@ -334,7 +337,7 @@ class StandbySimulation {
     this.#control.report({ invariant, message });
   }
 
-  #nemesis(site: PairedSite, step: string): ClusterNemesis {
+  #createFaultInjector(site: PairedSite, step: string): ClusterNemesis {
     const control = this.#control;
     const other = site === this.#primary ? this.#standby : this.#primary;
     return new ClusterNemesis({

@@ -1,4 +1,4 @@
-/** Restores a backup point, and reads what a `read_committed` consumer would find there. */
+/** Restores a backup point, and reads what a `read_committed` consumer would find in the `ledger` topic and in its copy. */
 import type { PartitionIndex, Platform, TopicId } from '@ottla/base';
 import { openLogManager, type PartitionLog } from '@ottla/log';
 import { batchBaseOffset, batchIsControl, batchProducerId, forEachBatch, readRecords } from '@ottla/record-batch';

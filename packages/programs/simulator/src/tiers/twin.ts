@@ -1,4 +1,4 @@
-/** An untiered log with the committed batches of a tiered partition, and the queries for which both must return the same result. */
+/** A *twin* is an untiered log with the committed batches of a tiered partition. Both must return the same result for any query. */
 import { ErrorCode, type LeaderEpoch, type Offset, releaseAll } from '@ottla/base';
 import { type BrokerServices, type FetchResult, nodeCaller, topicNamed } from '@ottla/broker';
 import type { PartitionLog } from '@ottla/log';
@@ -77,8 +77,8 @@ export class Twin {
   }
 
   /**
-   * Asks a random question, or `atEnd` the one for the largest timestamp. Resolves with undefined if the broker has no response now, or if
-   * the start has moved meanwhile.
+   * Sends a random Fetch or ListOffsets query to the leader and to the twin; with `atEnd`, the query for the largest timestamp. Resolves
+   * with both results, or with undefined if the broker cannot respond now or the log start has moved meanwhile.
    */
   async ask(leader: Leader, chance: SeededRandomness, atEnd = false): Promise<Responses | undefined> {
     const { log } = this;
@@ -115,7 +115,7 @@ export class Twin {
     return responses === undefined || hasMoved ? undefined : { ...responses, isFromBucket };
   }
 
-  /** The leader epochs of all offsets of a log that ends where the twin does. Without deletions also the producers. */
+  /** Describes a log as comparable text: its end, its leader epochs and, if no record was deleted, its producers. */
   historyOf(log: PartitionLog): string {
     const { offset: start } = this.#highestStart;
     const epochs = Array.from({ length: this.log.endOffset - start }, (_, at) =>
@@ -153,7 +153,7 @@ export class Twin {
     return { own: text(found), expected: text(expected) };
   }
 
-  /** A tier may return fewer batches, but they must be the next ones, with the same aborted transactions. */
+  /** Fetches from the broker and the twin. The broker may return fewer batches, but the same ones, with the same aborts. */
   async #fetch(
     services: BrokerServices,
     fetchOffset: Offset,

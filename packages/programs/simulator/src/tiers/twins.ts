@@ -61,7 +61,7 @@ export class Twins {
       history.tally.add('deleted records');
   }
 
-  /** One random question; the same one for the same name. Resolves with undefined if it got no response. */
+  /** Sends one random query, seeded by `name`, to the leader and the twin, and reports a difference. Undefined without a response. */
   async compare(
     key: PartitionKey,
     name = `twin-${this.#questions + 1}`,
@@ -81,7 +81,7 @@ export class Twins {
     return responses;
   }
 
-  /** After the faults and the clients: each question has a response, and each replica has the history of its twin. */
+  /** The final check: each query must get a response, no record was deleted early, and each replica matches its twin. */
   async compareAll(): Promise<void> {
     const { violate, retentionBytes } = this.#options;
     await Promise.all([...this.#twins.keys()].map((key) => this.#askUntilResponse(key)));

@@ -1,4 +1,7 @@
-/** The transactional clients on tiered topics, the faults of the bucket, the twins, and restores of backup points. */
+/**
+ * Runs the transactional clients on tiered topics while the bucket fails. It compares each partition with its *twin*, an untiered log
+ * with the same batches, and restores backup points.
+ */
 import { messageOf, type Platform, type TopicId } from '@ottla/base';
 import { archiveOf, type MetadataCommand, type MetadataImage } from '@ottla/metadata-core';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
@@ -28,7 +31,7 @@ import { livingStore, withLateHolds } from './bucket.ts';
 import { restoredState } from './restored-state.ts';
 import { agingTopic, Twins, tieredKeys } from './twins.ts';
 
-/** The limits in bytes let files go also after the wall clock has jumped back. */
+/** The limits in bytes make sure that local files are deleted even after the wall clock has jumped back. */
 const tieredConfigs = {
   'remote.storage.enable': 'true',
   'local.retention.ms': '100',
@@ -38,7 +41,7 @@ const tieredConfigs = {
 const faults = ['fails', 'losesResponse', 'arrivesLate', 'hangs', 'corrupts'] as const;
 /** The points that are restored in one run. */
 const restoresMax = 3;
-/** Each turn asks one question. */
+/** The pause between two turns of `#watch`. Each turn compares one query. */
 const turnMs = 60;
 
 export class TiersWorkload extends TransactionWorkload {
@@ -56,6 +59,7 @@ export class TiersWorkload extends TransactionWorkload {
     this.#rules = rules;
   }
 
+  /** Overrides the drawn configuration further: small, frequent uploads and backups, and a client that moves replicas. */
   override swarm(drawn: ClusterSwarm): Partial<ClusterSwarm> {
     const swarm = super.swarm(drawn);
     const storage = {
@@ -76,6 +80,7 @@ export class TiersWorkload extends TransactionWorkload {
     };
   }
 
+  /** Creates the shared object store, and gives each node a small cache and a short timeout for it. */
   bucket(time: VirtualTime): BucketOfProcess {
     const store = new VirtualObjectStore(time.timers);
     const tools = { compression: createNodeCompression(), crc32c: nodeCrc32c };
@@ -99,6 +104,7 @@ export class TiersWorkload extends TransactionWorkload {
     this.#hasFaults = false;
   }
 
+  /** Also compares all partitions with their twins. The first call restores a backup; the second checks that the bucket was read. */
   override async readAll(context: Context): Promise<void> {
     await super.readAll(context);
     await this.#twins?.compareAll();
@@ -110,6 +116,7 @@ export class TiersWorkload extends TransactionWorkload {
     return [...super.check(), ...[...this.#violations].map(([invariant, message]) => ({ invariant, message }))];
   }
 
+  /** Keeps the twins current and queries them. At intervals it turns tiering on, deletes records, restores, or damages a replica. */
   async #watch(context: Context): Promise<void> {
     if (this.#world === undefined) return;
     const chance = context.randomness.stream('bucket');

@@ -1,4 +1,4 @@
-/** The Kafka requests of transactions, in both protocols. */
+/** The Kafka requests of transactions, with and without the epoch bump of KIP-890. */
 import * as kafka from '@ottla/kafka-protocol';
 import { indexOf, topicOf } from '../history/history.ts';
 import type { PartitionKey } from '../history/operations.ts';
@@ -76,7 +76,7 @@ export function addOffsetsCall({ identity }: Session, groupId: string): Call<Rep
   return call(ApiKey.AddOffsetsToTxn, 3, codec, { ...identity, groupId });
 }
 
-/** Commits an offset for the first partition of the ledger. */
+/** Commits an offset for the first partition of the `ledger` topic. */
 export function offsetCall({ identity, raisesEpoch }: Session, groupId: string, committedOffset: number): Call<Reply> {
   const codec = { encode: kafka.encodeTxnOffsetCommitRequest, decode: kafka.decodeTxnOffsetCommitResponse };
   const topics = [{ name: ledgerTopic, partitions: [{ partitionIndex: 0, committedOffset, committedMetadata: null }] }];
@@ -89,7 +89,7 @@ export function endCall({ identity, raisesEpoch }: Session, committed: boolean):
   return call(ApiKey.EndTxn, raisesEpoch ? 5 : 3, codec, { ...identity, committed });
 }
 
-/** The offsets of a group for all partitions of the ledger, unless a transaction has offsets for them. */
+/** The offsets of a group for all partitions of the `ledger` topic. Fails while a transaction has pending ones. */
 export function stableOffsetsCall(groupId: string): Call<Reply & { readonly offsets: readonly number[] }> {
   const codec = { encode: kafka.encodeOffsetFetchRequest, decode: kafka.decodeOffsetFetchResponse };
   const topics = [{ name: ledgerTopic, partitionIndexes: keysOf(ledgerTopic).map(indexOf) }];

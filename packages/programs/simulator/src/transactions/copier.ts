@@ -1,4 +1,4 @@
-/** Copies the ledger exactly once with the SDK: a member of a group whose offsets are in the transactions of its producer. */
+/** Copies the `ledger` topic exactly once with the SDK. It reads as a group member, and commits its offsets in its transactions. */
 
 import { Consumer, serdes } from '@ottla/consumer';
 import { Producer, ProducerFencedError } from '@ottla/producer';
@@ -49,7 +49,7 @@ export class Copier extends BaseActor {
     try {
       await this.#copy(this.#pair);
     } catch (error) {
-      // A late call of its killed predecessor has taken the id.
+      // A late call of its killed predecessor has taken the transactional id, so start again with new clients.
       if (error instanceof ProducerFencedError) await this.#close();
       throw error;
     }
@@ -75,7 +75,7 @@ export class Copier extends BaseActor {
         value: value ?? '',
       }));
       await Promise.all([transaction.sendOffsets(consumer), transaction.sendMany(copies)]);
-      // Its partitions may have another owner afterwards.
+      // Sometimes pause for so long that the transaction times out, or that its partitions get another owner.
       if (this.random.chance(0.04)) await this.pause(this.random.between(1, 2 * transactionTimeoutMs));
       if (this.random.chance(0.2)) throw new Error('the copier aborts');
     });

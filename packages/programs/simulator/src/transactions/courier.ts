@@ -12,8 +12,8 @@ import { coordinatorCall, type Reply } from './calls.ts';
 export type Route = readonly [kind: 'partition' | 'group' | 'transaction', key: string];
 
 /**
- * `late`: calls and their copies can arrive several transactions later. `prompt`: copies race their calls, and the client waits for
- * both. A producer that keeps its epoch has no protection from more than that.
+ * How calls are disturbed. `late`: calls and their copies can arrive several transactions later. `prompt`: copies race their calls, and
+ * the client waits for both. A producer that keeps its epoch gets only `prompt`, because nothing protects it from later copies.
  */
 export type Mischief = 'none' | 'prompt' | 'late';
 

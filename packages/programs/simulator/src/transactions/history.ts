@@ -35,7 +35,7 @@ export interface OffsetRead {
 /** Everything that was committed when no transaction was open any more. */
 export interface FinalState {
   readonly records: ReadonlyMap<PartitionKey, readonly PolledRecord[]>;
-  /** The offsets of the copiers, by partition of the ledger. */
+  /** The offsets of the copiers, by partition of the `ledger` topic. */
   readonly copied: readonly number[];
 }
 

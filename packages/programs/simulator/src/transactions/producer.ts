@@ -64,6 +64,7 @@ export class TransactionalProducer extends BaseActor {
     this.#courier.close();
   }
 
+  /** Runs one transaction: writes to random partitions, perhaps sends an offset, commits or aborts, and reads the offset back. */
   override async step(): Promise<void> {
     if (!this.isWorking()) return;
     if (this.#needsInit) return this.#init();
@@ -115,7 +116,7 @@ export class TransactionalProducer extends BaseActor {
     return true;
   }
 
-  /** Records that will be aborted have the key of a committed one. Compaction must not take them for its successors (FAULT-115). */
+  /** Builds a batch. Records that will be aborted reuse a committed key, whose record compaction must still keep (FAULT-115). */
   #batch({ number, writes }: TransactionOperation, key: PartitionKey, aborts: boolean): Uint8Array {
     const { clock, tools } = this.context;
     const { producerId, producerEpoch } = this.#session.identity;

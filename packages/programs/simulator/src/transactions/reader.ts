@@ -36,7 +36,7 @@ export class CommittedReader extends BaseActor {
     await this.#poll(this.random.pick(keys), this.random.pick([1, 500, 50_000]));
   }
 
-  /** Waits for the end of all transactions, and records the final state. Gives up when they have had their time. */
+  /** Waits for the end of all transactions, and records the final state. Throws after twice `blockedMsMax`. */
   async readAll(groups: readonly string[]): Promise<void> {
     const { clock, history } = this.context;
     const untilMs = clock.monotonicMs() + 2 * blockedMsMax;
@@ -46,7 +46,7 @@ export class CommittedReader extends BaseActor {
       const startedAt = history.moment();
       const before = [...this.#positions.values()].join();
       const reachedEnds = await Promise.all(keys.map((key) => this.#poll(key, 1_000_000)));
-      // A read from the bucket returns few batches.
+      // Continue at once while the reads advance, because a read from the bucket returns few batches.
       if (reachedEnds.includes(false) && before !== [...this.#positions.values()].join()) {
         quietPasses = 0;
         continue;

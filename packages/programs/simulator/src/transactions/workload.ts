@@ -1,4 +1,4 @@
-/** The transactional clients of one run of the cluster. */
+/** The workload of the `transactions` scenario. Producers write to the `ledger` topic, and copiers copy it exactly once. */
 import type { Violation } from '../checkers/violation.ts';
 import type { ClusterExtension } from '../cluster/extension.ts';
 import type { ClusterSwarm } from '../cluster/swarm.ts';
@@ -23,7 +23,7 @@ export class TransactionWorkload implements ClusterExtension {
     [ledgerTopic, partitionCount],
     [copiesTopic, partitionCount],
   ]);
-  /** With the topics of the coordinators, so that faults and moves also hit those. */
+  /** The partitions that faults and moves aim at, including those of the coordinators' topics. */
   readonly #catalog = new Catalog();
   protected readonly history: TransactionHistory = new TransactionHistory();
 
@@ -37,7 +37,7 @@ export class TransactionWorkload implements ClusterExtension {
     return this.#catalog.keys;
   }
 
-  /** Of the other clients, only one producer and one consumer remain. */
+  /** Overrides the configuration drawn from the seed: a longer fault phase, and only one producer and consumer of the default clients. */
   swarm({ safetyMs }: ClusterSwarm): Partial<ClusterSwarm> {
     return {
       settings: { 'transaction.state.log.num.partitions': String(statePartitions) },
@@ -55,6 +55,7 @@ export class TransactionWorkload implements ClusterExtension {
     };
   }
 
+  /** Starts three transactional producers, one or two copiers, a `read_committed` reader, and perhaps a client that moves replicas. */
   start(clients: Clients, context: Context): void {
     const { history } = this;
     const random = context.randomness.stream('transactions');
@@ -69,10 +70,12 @@ export class TransactionWorkload implements ClusterExtension {
     clients.add(context.swarm.replicaAdministrators ?? 0, 'mover', (name) => new ReplicaAdministrator(name, moving));
   }
 
+  /** Notes when the faults have ended. From then on, a transaction may block readers only for a limited time. */
   healed({ clock }: Context): void {
     this.history.healedMs = clock.monotonicMs();
   }
 
+  /** Waits until all transactions have ended, and records the committed records and offsets with a new reader. */
   readAll(context: Context): Promise<void> {
     const reader = new CommittedReader(`last-${context.history.finalReads}`, context, this.history);
     return reader.readAll([...new Set(producerIds)]);

@@ -8,7 +8,7 @@ export class TransferAudit {
   /** The attempts of each transfer. One is `unknown` until it has ended. */
   readonly #attempts = new Map<number, { result: TransferResult }[]>();
 
-  /** The returned function takes the result. */
+  /** Records a new attempt of a transfer. Call the returned function with its result. */
   begin(serial: number): (result: TransferResult) => void {
     const attempt = { result: 'unknown' as TransferResult };
     this.#attempts.set(serial, [...(this.#attempts.get(serial) ?? []), attempt]);
@@ -25,7 +25,7 @@ export class TransferAudit {
     this.violations.push({ invariant, message });
   }
 
-  /** Resolves with the committed transfers. No transfer may be running. */
+  /** Checks the balances and each transfer, and resolves with the committed serial numbers. No transfer may be running. */
   async check(connection: ConnectionOptions): Promise<number[]> {
     const events = await committedRecords<Booking>(connection, accountsTopic);
     const jobs = await committedRecords<Booking>(connection, receiptsTopic);
@@ -59,7 +59,7 @@ export class TransferAudit {
     const facts = `transfer ${serial} (${results.join(', ')}) has the amounts [${amounts.join(', ')}] and ${jobCount} jobs`;
     const isStored = amounts.length > 0;
     const booked = results.filter((result) => result === 'booked').length;
-    // A debit, a note and a credit.
+    // A stored transfer has exactly three records: a debit, a note with the amount 0, and a credit.
     if (isStored && (amounts.length !== 3 || new Set(amounts.map(Math.sign)).size !== 3))
       this.report('transfer-once', facts);
     if (jobCount !== Number(isStored)) this.report('transfer-job', facts);

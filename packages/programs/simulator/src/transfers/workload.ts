@@ -1,4 +1,4 @@
-/** The clients of the scenario `transfers`. */
+/** The workload of the `transfers` scenario. Tellers move money between accounts in transactions, and an audit checks the books. */
 import { messageOf } from '@ottla/base';
 import type { Violation } from '../checkers/violation.ts';
 import type { ClusterExtension } from '../cluster/extension.ts';
@@ -24,7 +24,7 @@ export class TransfersWorkload implements ClusterExtension {
   ];
   readonly #audit = new TransferAudit();
 
-  /** Of the other clients, only one producer and one consumer remain. */
+  /** Overrides the drawn configuration: a short run on fast machines, and only one default producer and consumer. */
   swarm({ safetyMs, faultEveryMs }: ClusterSwarm): Partial<ClusterSwarm> {
     return {
       settings: { 'transaction.state.log.num.partitions': '1', 'offsets.topic.num.partitions': '1' },
@@ -56,6 +56,7 @@ export class TransfersWorkload implements ClusterExtension {
     };
   }
 
+  /** Switches the key index of the accounts on, and starts three tellers. */
   start(clients: Clients, context: Context): void {
     void configure(context, accountsTopic, { 'key.index.enable': 'true', 'retention.ms': '-1' });
     clients.add(3, 'teller', (name) => new Teller(name, context, this.#audit));
@@ -65,6 +66,7 @@ export class TransfersWorkload implements ClusterExtension {
     // This workload has no faults of its own.
   }
 
+  /** Reads all accounts and receipts, and compares them with the results that the tellers got. */
   async readAll(context: Context): Promise<void> {
     await this.#audit.check(longTimeoutConnection('auditor', context));
   }

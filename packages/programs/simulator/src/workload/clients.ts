@@ -41,7 +41,7 @@ export class Clients {
     return [...this.#members.keys()];
   }
 
-  /** Creates the first topics of the clients. Retries until they exist. Only added clients use the `hidden` ones. */
+  /** Creates the first topics of the clients. Retries until they exist. Only a scenario's own clients use the `hidden` ones. */
   async makeTopics(hidden: ReadonlyMap<string, number> = new Map()): Promise<void> {
     const { network, timers, swarm, catalog, brokers } = this.#context;
     const client = new ClusterClient({
@@ -63,6 +63,7 @@ export class Clients {
     client.close();
   }
 
+  /** Starts as many clients of each kind as the swarm, the configuration drawn from the seed, asks for. */
   start(): void {
     const { swarm } = this.#context;
     this.add(swarm.idempotentProducers, 'idem', (name, context) => new IdempotentProducer(name, context));

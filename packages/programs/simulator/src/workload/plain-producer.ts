@@ -29,7 +29,7 @@ export class PlainProducer extends BaseActor {
     const count = this.random.between(1, swarm.batchRecordsMax);
     const values = Array.from({ length: count }, () => `${this.name}:${this.#serial++}`);
     const operation = history.send({ producer: this.name, key, acks, idempotent: false, values });
-    // A repeated batch has the same keys, so compaction would remove the first one.
+    // Do not retry if the topic may be compacted: a repeated batch has the same keys, so compaction would remove the first copy.
     const isOnlyOnce = swarm.compacts || swarm.administrators > 0;
     for (let attempt = 0; attempt < (isOnlyOnce ? 1 : attemptsMax) && !this.isOver(); attempt += 1) {
       if (await this.#attempt(operation)) return;

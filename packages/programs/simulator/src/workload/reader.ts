@@ -25,6 +25,7 @@ export interface ReaderOptions {
   readonly name: string;
   readonly client: ClusterClient;
   readonly context: Context;
+  /** 0 for a consumer of the workload; n for the nth read of everything at the end. */
   readonly finalRead: number;
 }
 
@@ -151,7 +152,7 @@ export class Reader {
     if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) this.#outOfRange.push(key);
   }
 
-  /** Continues at the first record if the position is before it. */
+  /** Continues at the first record if the position is before it. Otherwise the range error was wrong, and is recorded. */
   async #goToStart(key: PartitionKey): Promise<void> {
     const position = this.#positions.get(key);
     if (position === undefined) return;

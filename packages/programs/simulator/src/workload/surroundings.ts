@@ -11,7 +11,7 @@ import type { BatchTools } from './values.ts';
 /** `working`: clients begin new operations. `draining`: they finish operations in flight. `over`: they end. */
 export type Phase = 'working' | 'draining' | 'over';
 
-/** The parameters of the workload. */
+/** The clients' part of the *swarm*, the configuration that a run draws from its seed. */
 export interface WorkloadSwarm extends BasicSwarm {
   /** Clients that move replicas and leaders. */
   readonly replicaAdministrators?: number;

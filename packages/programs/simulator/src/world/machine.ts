@@ -45,6 +45,7 @@ export interface MachineOptions extends Pick<VirtualMachineOptions, 'host' | 'ti
   /** Whether a sync of a key-value store takes as long. By default it takes no time. */
   readonly hasSlowStores?: boolean | undefined;
   readonly settings: ReadonlyMap<string, string>;
+  /** A deliberate bug that the checks must find. */
   readonly plant: Plant | undefined;
   /** The rules of replication; by default those of the planted bug, or the correct ones. */
   readonly rules?: ReplicationRules;

@@ -1,4 +1,7 @@
-/** Injects the faults of the swarm, one after another, and ends them. */
+/**
+ * The *nemesis* (Jepsen's word for a fault injector) of a single node. It injects the faults in the *swarm*, the configuration drawn from
+ * the seed, one after another, and ends them.
+ */
 import type { FileSystemErrorCode } from '@ottla/base';
 import type { SeededRandomness, VirtualNetwork, VirtualTime } from '@ottla/testing';
 import type { History } from '../history/history.ts';
@@ -37,14 +40,14 @@ export class Nemesis {
     this.#random = options.randomness;
   }
 
-  /** Runs until the end of the safety phase. */
+  /** Injects random faults until `isOver`, and restarts the node if one of them has stopped it. */
   async run(): Promise<void> {
     const { swarm, isOver, pause, supervisor } = this.#options;
     if (swarm.faults.length === 0) return;
     while (!isOver()) {
       await pause(this.#random.between(1, 2 * swarm.faultEveryMs));
       if (isOver()) return;
-      await this.#strike(this.#random.pick(swarm.faults));
+      await this.#inject(this.#random.pick(swarm.faults));
       if (!supervisor.isWell) await this.#repair();
     }
   }
@@ -66,7 +69,7 @@ export class Nemesis {
     stores.faults.failingBatches = 0;
   }
 
-  async #strike(kind: FaultKind): Promise<void> {
+  async #inject(kind: FaultKind): Promise<void> {
     this.#note(kind);
     switch (kind) {
       case 'power-loss':

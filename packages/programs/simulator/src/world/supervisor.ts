@@ -1,6 +1,6 @@
 /**
- * Does the work of an operator or a process manager: restarts the node after a crash, a failure, or if logs have
- * stopped. After disk faults it may restart the node, by a kill or a power loss at random.
+ * Starts a node, as a process manager does, and retries until it runs. It also tells whether the node needs a restart. If several starts
+ * fail, it ends the disk faults.
  */
 import type { PartitionIndex } from '@ottla/base';
 import type { Machine } from './machine.ts';

@@ -1,6 +1,6 @@
 /**
- * The parameters of a run, drawn from its seed: the faults and their frequency, the speed of the machine, the behaviour
- * of the clients. A quarter of the runs has no faults. The others have a random subset of them.
+ * The *swarm* of a run is its configuration, drawn from its seed ("swarm testing"): the faults and their frequency, the speed of the
+ * machine, the behaviour of the clients. A quarter of the runs has no faults. The others have a random subset of them.
  */
 import type { SeededRandomness } from '@ottla/testing';
 
@@ -27,6 +27,7 @@ export type FaultKind = (typeof faultKinds)[number];
 export interface Swarm {
   readonly faults: readonly FaultKind[];
   readonly faultEveryMs: number;
+  /** How long the phase with faults lasts. */
   readonly safetyMs: number;
   /** The shortest and the longest time of a sync. */
   readonly syncMs: readonly [number, number];
@@ -54,6 +55,7 @@ export interface Swarm {
   readonly batchRecordsMax: number;
   readonly valueBytesMax: number;
   readonly compressed: boolean;
+  /** The average pause of a client between two operations. */
   readonly thinkMs: number;
   /** Topics are compacted. Each key is written once, so segments are replaced but no record is removed. */
   readonly compacts: boolean;
@@ -68,8 +70,8 @@ const faultsNeedingGroupFlush: ReadonlySet<FaultKind> = new Set(['power-loss', '
 export function drawSwarm(randomness: SeededRandomness): Swarm {
   const flushPolicy = randomness.chance(0.12) ? 'os' : 'group';
   const isWithoutFaults = randomness.chance(0.25);
-  const likely = randomness.pick([0.25, 0.5, 0.8]);
-  const drawn = faultKinds.filter(() => randomness.chance(likely));
+  const faultChance = randomness.pick([0.25, 0.5, 0.8]);
+  const drawn = faultKinds.filter(() => randomness.chance(faultChance));
   const faults = drawn.filter(
     (kind) => !isWithoutFaults && (flushPolicy === 'group' || !faultsNeedingGroupFlush.has(kind)),
   );

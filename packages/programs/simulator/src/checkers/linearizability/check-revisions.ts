@@ -123,6 +123,7 @@ class ObservedKeysCheck {
     if (isOnly) this.#noteChange(operation, revision);
   }
 
+  /** Compares one key in a response with the last known write up to the response's revision. Returns at most one problem. */
   #problemOf(call: KeyCall, { path, view, upTo }: Observation): readonly string[] {
     const last = lastUpTo(this.#changes.get(path) ?? [], upTo);
     if (view === null) {

@@ -47,6 +47,7 @@ export class AcknowledgedOnDisks implements ClusterInvariant {
   }
 }
 
+/** Counts the hosts that have an acknowledged send on disk, and reports too few. Skips sends for which that cannot be known. */
 function check(
   { send, down, starts, replicas: before }: PendingSend,
   { members, states, history, report }: ClusterView,
@@ -54,7 +55,7 @@ function check(
   const { key, baseOffset, values } = send;
   if (send.acks !== 'all' || baseOffset === undefined || !isPromised(history, send) || !history.isAlive(key)) return;
   const replicas = states.of(key)?.replicas ?? [];
-  // A replica takes its copy along when the reassignment that added it is cancelled.
+  // Skip the send if a replica has left since, for example by a cancelled reassignment: its copy can no longer be counted.
   if (before.some((id) => !replicas.includes(id))) return;
   const endOffset = baseOffset + values.length;
   const holders = members.filter(({ id }) => replicas.some((replica) => replica === id));

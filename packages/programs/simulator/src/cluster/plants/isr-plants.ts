@@ -1,4 +1,4 @@
-/** Planted bugs in the choice of in-sync replicas. */
+/** Planted (deliberate) bugs in the choice of in-sync replicas. Each `swarm` overrides the drawn configuration to expose its bug. */
 import type { BrokerEpoch, Offset } from '@ottla/base';
 import { type IsrState, replicationRules } from '@ottla/replication';
 import { type ClusterPlant, changed, quickChanges, steps } from './cluster-plant.ts';

@@ -1,4 +1,4 @@
-/** Planted bugs in the comparison of logs, and in their files. */
+/** Planted (deliberate) bugs in log truncation and syncing. Each `swarm` overrides the drawn configuration to expose its bug. */
 import type { Offset } from '@ottla/base';
 import { type EpochHistory, replicationRules } from '@ottla/replication';
 import { skipFileSync, skipJournalSync } from '../../plants/file-plants.ts';

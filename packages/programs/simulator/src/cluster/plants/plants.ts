@@ -1,4 +1,4 @@
-/** All planted bugs of the cluster, in the order in which documents list them. The comments name the faults that they represent. */
+/** All *plants* of the cluster: deliberate bugs that the checks must find. `swarm` overrides the drawn configuration to expose one. */
 import { unsyncedOffsets } from '../../plants/file-plants.ts';
 import { noDuplicateSuppression, noMemberCheck } from '../../plants/listener-plants.ts';
 import { type ClusterPlant, quickChanges } from './cluster-plant.ts';

@@ -82,6 +82,7 @@ export class WatchRevisions {
     this.#restart = [];
   }
 
+  /** Checks a batch that the watch has received against the changes that the nodes have published. */
   took(batch: WatchBatch): void {
     if (batch.restarted) {
       for (const { key } of batch.keys) if (key !== undefined) this.#restart.push(key);
