@@ -1,4 +1,7 @@
-/** The requests of an operator. Each only begins its phase, so it can be repeated, and the work goes on without its client. */
+/**
+ * Serves an operator's requests: status, switch, promote, rewind, drill and unpair. A request only starts the work, which the site's
+ * coordinating broker continues without the client. So a request can be repeated.
+ */
 import { counted, messageOf, RpcError } from '@ottla/base';
 import { joinEncodedRecords, type StandbyState, wrongPhase } from '@ottla/metadata-core';
 import {
@@ -44,7 +47,7 @@ export class Administration {
       describeRound(this.#context),
     ]);
     const site = await currentSite(this.#context);
-    // The coordinator may not know of a promotion yet. Its stop would then advise the command that has just run.
+    // Hide the stop reason once this site no longer follows. A lagging coordinator would advise the promotion that has just run.
     const round = described && site.phase !== 'following' ? withoutStop(described) : described;
     const setAside = [...site.setAside.values()].sort((one, next) => next.records - one.records);
     const pointAgeMs = this.#contact.pointAgeMs(site);
@@ -79,7 +82,7 @@ export class Administration {
       case 'switch':
         return site.phase === 'promoting' ? undefined : this.#beginSwitch(site, acceptIncomplete);
       case 'promote':
-        if (site.phase === 'following' && !force) await this.#mustBeAlone(site);
+        if (site.phase === 'following' && !force) await this.#rejectIfPrimaryResponds(site);
         return enterPhase(context, anyVersion, 'promoting', { acceptsIncomplete: acceptIncomplete });
       case 'rewind':
         return this.#beginRewind(site);
@@ -129,7 +132,7 @@ export class Administration {
     await this.#client.call(sitesService.closeSite, { era: site.era });
   }
 
-  async #mustBeAlone(site: StandbyState): Promise<void> {
+  async #rejectIfPrimaryResponds(site: StandbyState): Promise<void> {
     const other = await this.#contact.exchange(site).catch(() => undefined);
     if (other === undefined || !isPrimary(other)) return;
     // A standby that has stopped refuses a switch, so that would be no advice.
@@ -154,7 +157,7 @@ function withoutStop(round: DescribeOwnRoundResponse): DescribeOwnRoundResponse 
   return round.stopReason === '' ? round : { ...round, stopReason: '', problem: '' };
 }
 
-/** `before` is the site when it asked the other one. A stop ends with the promotion of either site. */
+/** Why the standby has stopped following, by the other site's report. Empty if this site's phase has changed since it asked (`before`). */
 function stopOfOther(before: StandbyState, site: StandbyState, other: OtherReport): string {
   if (site.phase !== before.phase) return '';
   return whyEraIsLost(before, other) ?? (other.phase === 'following' ? other.stopReason : '');

@@ -1,5 +1,6 @@
 /**
- * The sites tell each other their phase and their era. The era counts promotions. These reports close a replaced primary, and end a switch.
+ * Exchanges reports with the other site. A report has a site's phase, such as `primary` or `following`, and its era, which counts
+ * promotions. From it, an old primary learns that it was replaced, and a standby that it may finish a planned switch.
  */
 import type { Site } from '@ottla/metadata-core';
 import type { SiteReport } from '@ottla/rpc';
@@ -46,6 +47,7 @@ export class Contact {
     return other;
   }
 
+  /** Notes the other site's report, and enters the phase that follows from it, if any. */
   async learn(other: SiteReport): Promise<void> {
     const { metadata, clock } = this.#context;
     const site = metadata.image().standby;

@@ -1,4 +1,4 @@
-/** The connections of one node to the other site, and the secret that both sites share. */
+/** The connections of one node to the other site, which is the other cluster of a primary and standby pair. Both sites share a secret. */
 import {
   type BufferRef,
   hostAndPort,
@@ -17,7 +17,7 @@ import { lostPrimaryKeys, type PairSiteRequest, pairSecretKey, type SiteReport, 
 import { refusal, type StandbyContext } from './context.ts';
 import { exchangeMsMax, secretCharsMin, siteCallMsMax, siteMessageBytesMax, siteSilenceMsMax } from './limits.ts';
 
-/** The connection is stored like that of a link, with this name, and with the secret in one of the encrypted settings. */
+/** The connection is encrypted and stored like that of a mirror, under this name. The pair's secret is its `secretSetting`. */
 const linkName = '(standby)';
 const secretSetting = 'bearer.auth.token';
 
@@ -51,7 +51,7 @@ export class SiteClient {
   readonly #channels = new Map<string, RpcChannel>();
   readonly #longCallRejecters = new Set<(error: RpcError) => void>();
   #connection: Connection | undefined;
-  /** The node for calls that any node serves. It stays until a call fails, because it knows the last point. */
+  /** The other site's node that `call` uses. It stays until a call fails, because it caches the metadata that it has sent last. */
   #preferred: NetworkAddress | undefined;
   /** Whether the last exchange failed at all addresses. */
   #isUnreachable = false;
@@ -61,18 +61,22 @@ export class SiteClient {
     this.#context = context;
   }
 
+  /** Whether an incoming call has the pair's secret, and so comes from the other site. */
   admits({ metadata }: RpcCallInfo): boolean {
     const { hashing } = this.#context.security;
     const hash = (text: string): Uint8Array => hashing.hash('sha256', Buffer.from(text));
     try {
       return hashing.isEqual(hash(metadata.get(pairSecretKey) ?? ''), hash(this.#current().secret));
     } catch {
-      // This node knows no secret. Its own calls report why.
+      // This node is stopping, is not paired, or cannot read the secret. Its own outgoing calls report the reason.
       return false;
     }
   }
 
-  /** Asks all known addresses, so that a dead node costs no time. */
+  /**
+   * Sends this site's report (its phase, and its era, which counts promotions), and resolves with the other site's. It asks all addresses
+   * at once and uses the first response, so a dead node costs no time.
+   */
   async exchange(site: SiteReport, withStopReason: boolean): Promise<OtherReport> {
     const attempts = this.#current().addresses.map(async (address) => {
       const response = await this.#unary(address, sitesService.exchangeSites, { site, withStopReason }, exchangeMsMax);
@@ -90,7 +94,7 @@ export class SiteClient {
     });
   }
 
-  /** Whether `call` has a node. `exchange` finds one. */
+  /** Whether `call` has a node to send to. A successful `exchange` chooses one. */
   get hasNode(): boolean {
     return this.#preferred !== undefined;
   }
@@ -100,7 +104,10 @@ export class SiteClient {
     return this.#unary(this.#preferred, method, request, siteCallMsMax);
   }
 
-  /** Passes the responses to `take`, one at a time and not after the end. It must not reject, and must retain the memory that it keeps. */
+  /**
+   * Makes a streaming call, and passes its responses to `take`, one at a time. It settles only after the last call of `take` has ended.
+   * `take` must not reject. A response's buffer is released after `take`, which must retain `bufferRef` to use the bytes for longer.
+   */
   async stream<Request, Response>(
     address: NetworkAddress,
     method: RpcMethod<Request, Response>,

@@ -38,7 +38,7 @@ export function siteHandlers(context: StandbyContext, contact: Contact): Readonl
       if (site.phase !== 'replaced') await enterPhase(context, site.version, 'closing');
       return {};
     }),
-    // The version has changed if the site was open again after the point.
+    // Ends the primary's role in a planned switch. It fails if the site has accepted writes again, because its version has changed then.
     handler(sitesService.replaceSite, async ({ closedVersion }) => {
       await enterPhase(context, closedVersion, 'replaced');
       return {};

@@ -4,7 +4,13 @@
 export const httpBodyBytesMax: number = 4 * 1024 * 1024;
 /** Total body size of all HTTP requests in progress. Exceeding it returns status 503. */
 export const httpBodiesBytesMax: number = 64 * 1024 * 1024;
-/** A body that needs less heap than this never waits. */
+/**
+ * Bytes of heap that a parsed request body may need and still be handled at once. A request with a larger body waits while others in
+ * progress use up the heap that is set aside for parsed bodies.
+ */
 export const httpSmallParsedBytesMax: number = 32 * 1024;
-/** Milliseconds that an HTTP request waits for its turn. Then it fails with status 503, and the request has no effect. */
+/**
+ * Milliseconds that an HTTP request waits for earlier requests to free a shared resource, such as the memory for parsed bodies. Then it
+ * fails with status 503, and has no effect.
+ */
 export const httpTurnMsMax = 60_000;

@@ -28,7 +28,7 @@ export function sourceSetting({ settings }: MirrorState, name: string): string |
   return settings.get(`source.${name}`);
 }
 
-/** Runs the planners of a sync for a mirror that does not exist yet. */
+/** Builds the definition of a new mirror, and does a dry run against its source. The plan lists what would be copied, and any problems. */
 export async function checkMirror(
   context: SyncContext,
   name: string,

@@ -48,6 +48,7 @@ export function requestedTopics({ metadata }: SyncContext, link: string, names: 
   return all.filter(({ name }) => wanted.size === 0 || wanted.has(name));
 }
 
+/** Whether the notice is about one of the topics to promote, or about no topic in particular. */
 export function concerns({ topics }: PlannedPromotion, notice: Notice): boolean {
   const about = notice.kind === 'topic' ? [notice.name] : notice.topics;
   return topics.length === 0 || about === undefined || about.some((name) => topics.includes(name));

@@ -19,8 +19,9 @@ import { concerns, forcedNotices, obstacles, requestedTopics } from './promotion
 type Step = Omit<PromoteMirrorResponse, 'attempt'>;
 
 /**
- * One attempt to promote topics. The client asks for each step, so nothing is promoted after it has given up. The state here may be lost at
- * any time: a new attempt waits for the quiet time again, or finds the promotion in the metadata.
+ * One attempt to promote mirror topics, which ends their copying and opens them to writes. Unless it is forced, it first waits until the
+ * copies are complete and the source has not changed for `quietMs`. The client asks for each step, so nothing is promoted after it has
+ * given up. The state here may be lost at any time: a new attempt waits again, or finds the promotion in the metadata.
  */
 export class Promotion {
   readonly #context: SyncContext;
@@ -41,7 +42,7 @@ export class Promotion {
     this.#alreadyPromoted = namesOf(this.#topics().filter(({ mirror }) => mirror.phase === 'promoted'));
   }
 
-  /** Rejects with a `MirrorError` if waiting cannot help. */
+  /** Advances the promotion, and returns what it waits for, or the final report. Rejects with a `MirrorError` if waiting cannot help. */
   async step(audit: MirrorAudit): Promise<Step> {
     if (this.#topics().some(awaitsPromotion)) {
       const ready = this.#request.force

@@ -1,6 +1,6 @@
 /**
- * Finds the config changes of mirror topics that their mirror would undo within seconds. That depends on the source: Kafka has no schema
- * validation, so a mirror topic may have its own, while another Ottla decides on it.
+ * Finds the config changes of mirror topics that the next sync would undo within seconds. That depends on which configs the source has. For
+ * example, Kafka has none for schema validation, so an operator may set them here. An Ottla source would overwrite them.
  */
 import { SourceClient, SourceError } from '@ottla/kafka-source';
 import { ConfigResourceType, configOf, effectiveConfigOf, type MirrorState, topicByName } from '@ottla/metadata-core';

@@ -26,7 +26,7 @@ import { type ListedTopic, listTopics, readOffsets, responseText } from '../sync
 import { errorOf, type SyncContext } from '../sync/sync-context.ts';
 import { sourceSetting } from './definition.ts';
 
-/** Rejects with a retriable error if a leader of either side changes, or if records are deleted meanwhile. */
+/** Compares the next range of offsets. Rejects with a retriable error if a leader of either side changes, or records are deleted. */
 export async function verifyPage(
   context: SyncContext,
   sync: MirrorSync,

@@ -1,3 +1,4 @@
+/** Runs the copying of records for the mirror partitions that this broker leads. */
 import { type Repeater, repeat, ThrottledLog, untilWoken } from '@ottla/base';
 import {
   isMirrorTopic,
@@ -17,7 +18,7 @@ import { declareMirrorMetrics } from './metrics.ts';
 import { MirrorFetcher } from './mirror-fetcher.ts';
 import { type CopyContext, PartitionCopier } from './partition-copier.ts';
 
-/** Copies the records of all mirror partitions that this broker leads, and seals them when they are promoted. */
+/** Has a copier for each partition, and a fetcher for each mirror. At a promotion it also ends the copying (see `core/sealing.ts`). */
 export class Copying {
   readonly #context: CopyContext;
   /** A copier for each mirror partition led here. The map can lag behind the metadata, so a copier checks its role before each change. */

@@ -134,8 +134,8 @@ export class MirrorFetcher {
   #unroute(copier: PartitionCopier): void {
     this.#routes.get(copier)?.remove(copier);
     this.#routes.set(copier, undefined);
-    // Compare the last batch again before the next fetch. A reverted source reuses leader epochs, so only its batches show that. Likewise
-    // for a topic that was created again in a source without topic ids.
+    // Compare the last batch again before the next fetch. A source that was started from an old snapshot reuses leader epochs, so only its
+    // batches show the change. The same holds for a topic that was created again in a source without topic ids.
     copier.forgetPosition();
   }
 }

@@ -44,7 +44,9 @@ export interface CopyContext extends MirrorContext {
 
 export type FetchedPartition = FetchResponse['responses'][number]['partitions'][number];
 
-/** A position with the state of the log for which it holds. An election or a full disk changes that state, and the position is lost. */
+/**
+ * Where the next fetch continues. It is valid only while the log has this end and leader epoch; an election or a full disk changes them.
+ */
 export interface Cursor {
   readonly position: Position;
   readonly endOffset: number;
@@ -150,12 +152,16 @@ export class PartitionCopier {
       return 'busy';
     }
     if (partition.refusalOf('mirror') !== undefined) return 'idle';
-    // The skip forgets the open transactions. Their records must be gone by then, or they would appear committed.
+    // Skipping the offsets that the source has deleted resets the producers. The records of their open transactions must be deleted here
+    // first, or they would appear committed.
     if (cursor.position.kind === 'skipping' && this.#hasUndecidedRecords) return 'idle';
     return highWatermark < log.endOffset && log.sizeFrom(highWatermark) > uncommittedBytesMax ? 'busy' : cursor;
   }
 
-  /** Takes a response without an error. The promise, if any, resolves when its batches no longer wait for the disk. */
+  /**
+   * Handles a fetch response without an error: appends its batches if they continue the log, and otherwise pauses or stops the copy. The
+   * promise, if any, resolves when the batches no longer wait for the disk.
+   */
   take(cursor: Cursor, fetched: FetchedPartition, buffer: BufferRef): Promise<void> | undefined {
     if (!this.#isCurrent(cursor)) return undefined;
     const { position, endOffset } = cursor;
@@ -288,7 +294,7 @@ export class PartitionCopier {
         : appendCopied(this.#context, partition, batches, { writer: 'mirror', bufferRef: buffer });
     if (batches.length > 0) this.#timestampMs = batchMaxTimestamp(batches, 0);
     this.#counters.bytes.add(batches.length);
-    // The first skip of a new mirror does not count.
+    // A new mirror jumps to the source's log start offset. That loses nothing, so it is not counted.
     if (cursor.position.kind === 'skipping' && this.#checkpointFacts.stored?.skippedOffsets !== 0)
       this.#noteSkipped(cursor.endOffset, cursor.position.sourceStart);
     this.#cursor = { position, endOffset: partition.log.endOffset, leaderEpoch: cursor.leaderEpoch };
@@ -319,6 +325,7 @@ export class PartitionCopier {
     this.#sourceStableOffset = lastStableOffset;
   }
 
+  /** Whether a transaction is open, and a replica may still have its records. */
   get #hasUndecidedRecords(): boolean {
     const { log } = this.partition;
     return log.producers.firstOpenTransaction !== undefined && this.partition.lowWatermark < log.endOffset;

@@ -2,6 +2,9 @@
  * Decides what the leader of a mirror partition stores in the metadata for the next leader. That happens at rare events, such as an
  * election in the source, and never for each batch.
  *
+ * A checkpoint has the source's last leader epoch, the last time at which the copy was complete, and the number of skipped offsets. A
+ * *skip* is a jump over records that the source deleted before they were copied.
+ *
  * INV-MIRROR-3: a skip, and a new source epoch of a compacted partition, are in the checkpoint before their batches are in the log.
  */
 import { assert } from '@ottla/base';
@@ -93,7 +96,7 @@ function withSkip({ stored, endOffset }: CheckpointFacts, sourceStart: number): 
   return { ...before, skippedOffsets: isNew ? 0 : before.skippedOffsets + count, skippedEndOffset: sourceStart };
 }
 
-/** A stored time in the future is from a clock that was ahead. */
+/** Whether the stored `completeAtMs` must be renewed: it is too old, is from a clock that was ahead, or the log has become shorter. */
 function isOutdated(facts: CheckpointFacts, atMs: number): boolean {
   const { stored = blank, endOffset, wallMs } = facts;
   const errorMs = Math.max(atMs - stored.completeAtMs, stored.completeAtMs - wallMs);

@@ -7,13 +7,14 @@ const burstMs = 250;
 
 /**
  * A broker's part of the rate of a mirror. Each broker that leads partitions has an equal share, and those that need more divide what the
- * others have left in their last window. A response is paid after its arrival, because one batch may exceed any requested size.
+ * others have left in their last window. A response counts after its arrival, because one batch may exceed any requested size.
  */
 export class RateLimit {
   /** In bytes per second, like the other rates. 0 means no limit. */
   share = 0;
   #borrowed = 0;
   #spare = 0;
+  /** The time by which the rate covers all bytes received so far. The next fetch waits until then. */
   #paidUntilMs = -Infinity;
   #window: { readonly startMs: number; bytes: number; hasWaited: boolean };
 

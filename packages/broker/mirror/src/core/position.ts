@@ -96,6 +96,7 @@ export function fetchOffsetOf(position: Position, endOffset: number): number {
   return position.kind === 'comparing' ? endOffset - 1 : endOffset;
 }
 
+/** Decides what to do with one partition's fetch response: append its batches, change the position, fetch again, or stop the copy. */
 export function decideFetched(facts: CopyFacts, { records, highWatermark, divergingOffset }: Fetched): Decision {
   const { position, endOffset } = facts;
   assertPosition(position, endOffset);
@@ -141,7 +142,7 @@ export function positionAtStart(endOffset: number, sourceStart: number): Positio
   return sourceStart === endOffset ? { kind: 'following', sourceEpoch: -1 } : undefined;
 }
 
-/** The start that the copy gets now. It may lie inside a batch, as in the source. */
+/** The log start offset for the copy: that of the source, but at most the high watermark. It may lie inside a batch. */
 export function startToFollow(sourceStart: number, highWatermark: number): number {
   return Math.min(sourceStart, highWatermark);
 }

@@ -1,6 +1,6 @@
 /**
- * Decides the steps by which the leader of a partition ends its copying. They follow from the log and the metadata alone, so
- * the next leader continues after a crash at any point.
+ * Decides the steps by which the leader *seals* a promoted partition: it ends the copying, aborts the open transactions, and resets the
+ * source's producers. The steps follow from the log and the metadata alone, so the next leader continues after a crash at any point.
  *
  *     commit the copied batches ─▶ store their end ─▶ append and commit the markers ─▶ report the partition as sealed
  *

@@ -59,7 +59,7 @@ export function changedChoice(before: Choice, options: Partial<MirrorOptions>): 
   return choice;
 }
 
-/** `orders*` is a valid expression, but is meant as in a shell, and would leave `orders-eu` behind. */
+/** Throws for an invalid pattern, and for one that resembles a shell glob: `orders*` is valid, but would not match `orders-eu`. */
 function checkPattern(pattern: string): void {
   matching(pattern, []);
   if (/[\p{L}\d_-]\*/u.test(pattern.replace(/\\.|\[[^\]]*\]/g, '.')))
@@ -97,7 +97,7 @@ function asciiFor(pattern: string): (text: string) => string {
   return (text) => text.replace(/[^ -~]/gu, (one) => spareCharacters[others.indexOf(one)] ?? '\x7f');
 }
 
-/** Registries and vendors' brokers keep their state in topics such as `_schemas`, which only an explicit pattern chooses. */
+/** The topics that the patterns select. Internal ones of registries and vendors, such as `_schemas`, need an explicit pattern. */
 export function chosenTopics(choice: Choice, names: readonly string[]): Set<string> {
   const internal =
     choice.topics === defaultChoice.topics
@@ -126,7 +126,7 @@ export const Note = {
   finished: 'finished',
 } as const;
 
-/** The rest of each key that begins with `prefix`. */
+/** The mirror's notes that start with `prefix`, without that prefix. */
 export function noted({ notes }: MirrorState, prefix: string): Set<string> {
   return new Set([...notes.keys()].filter((key) => key.startsWith(prefix)).map((key) => key.slice(prefix.length)));
 }

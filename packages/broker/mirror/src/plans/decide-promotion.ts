@@ -37,6 +37,7 @@ export type PromotionDecision =
   /** `since` is the observation from which the quiet time counts. */
   | { readonly kind: 'wait'; readonly reason: string; readonly since: Observation };
 
+/** Compares two observations of the source. Promotes if the copy is complete, and the source has not changed for `quietMs`. */
 export function decidePromotion(
   since: Observation | undefined,
   now: Observation,

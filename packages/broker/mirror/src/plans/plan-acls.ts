@@ -45,7 +45,10 @@ const sharedOperations: ReadonlySet<number> = new Set([
   AclOperation.describeConfigs,
 ]);
 
-/** No step of the plan gives a right that the source denies. `groupPrefixes` are those of the issuers whose tokens have groups here. */
+/**
+ * Plans the ACLs to create and delete, so that no step grants what the source denies. The mirror deletes only ACLs that it has created.
+ * `groupPrefixes` has the prefix that each token issuer of this cluster puts before the names of its user groups.
+ */
 export function planAcls(
   image: MetadataImage,
   mirror: MirrorState,
@@ -212,7 +215,7 @@ function localGroupRules(acl: Acl, groupPrefixes: readonly string[]): Acl[] {
   }));
 }
 
-/** The operator's own rule for a group of the source. Its members may log in through any issuer, so a denial needs all forms. */
+/** The ACL that an operator has created here in place of a source's ACL for a user group. A denial must exist for every token issuer. */
 function confirmingRule(image: MetadataImage, acl: Acl, groupPrefixes: readonly string[]): Acl | undefined {
   const rules = localGroupRules(acl, groupPrefixes);
   const existing = rules.filter((rule) => image.acls.has(aclKey(rule)));
@@ -244,8 +247,8 @@ function whyNotCopied(image: MetadataImage, acl: Acl, groupPrefixes: readonly st
 }
 
 /**
- * Operators revoke the rights of a client at the source when it has moved. An ACL of a group or a transactional id does not tell which
- * topics its client uses, so all of these stay as they are from the first promotion on.
+ * Whether an ACL no longer follows the source, because a client of a promoted topic may need it. Operators revoke a client's rights at the
+ * source once it has moved. An ACL of a group or a transactional id names no topic, so all of these freeze at the first promotion.
  */
 function isFrozen({ resourceType, resourceName, pattern }: Acl, promoted: ReadonlySet<string>): boolean {
   if (promoted.size === 0) return false;

@@ -31,7 +31,10 @@ const ofOneCluster = /^(remote\.|local\.retention\.)|\.throttled\.replicas$/;
 /** Configs that tune storage, and do not change what clients see. They are copied only if they are set on the source's topic. */
 const tuning = /^(segment\.|flush\.|index\.|file\.|preallocate$)/;
 
-/** A topic that is compacted only by the default of its brokers must be compacted here too, so values in effect are compared. */
+/**
+ * Plans the config changes that make a topic behave as at the source. It compares effective values: a topic that is compacted only by the
+ * default of the source's brokers must be compacted here too.
+ */
 export function planConfigs(source: readonly SourceTopicConfig[], target: TargetTopic): ConfigsPlan {
   const plan: ConfigsPlan = { changes: new Map(), skipped: new Map() };
   for (const { name, value, configSource } of source) {

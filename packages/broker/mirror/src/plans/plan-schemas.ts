@@ -48,7 +48,7 @@ export interface SchemasPlan {
   readonly notices: readonly Notice[];
 }
 
-/** A subject belongs to a topic if it has its name with `-key` or `-value`. The others follow until the mirror is finished. */
+/** The subjects that are still copied. `T-key` and `T-value` stop when the topic T is promoted, and the others when all topics are. */
 export function followedSubjects(image: MetadataImage, mirror: MirrorState, names: readonly string[]): Set<string> {
   if (isFinished(image, mirror)) return new Set();
   const excluded = matching(choiceOf(mirror).excludeSubjects, names);
@@ -58,7 +58,7 @@ export function followedSubjects(image: MetadataImage, mirror: MirrorState, name
   );
 }
 
-/** `takenIds` are the ids of the source that mean another schema here. */
+/** Plans the imports, deletions and settings of the copied subjects. `takenIds` are the source's ids that mean another schema here. */
 export function planSchemas(
   image: MetadataImage,
   mirror: MirrorState,

@@ -25,8 +25,8 @@ export interface SourceShare {
 const resetConfig = 'share.auto.offset.reset';
 
 /**
- * `own` has the configs of the group in this cluster. A partition without a position gets one too. Otherwise the group would begin at the
- * end that it finds at its first start, and skip the records since the promotion.
+ * Chooses the group's start offset in each partition; `own` has its configs in this cluster. A partition without a position at the source
+ * gets one too, if possible. Otherwise the group would start at the end of the log, and skip the records since the promotion.
  */
 export function planShare(
   source: SourceShare,

@@ -25,8 +25,9 @@ const parts: Readonly<Record<SyncPart, (run: SyncRun) => Promise<SyncResult>>> =
 const nothing: SyncResult = { count: 0, notices: [] };
 
 /**
- * One mirror on one broker. On the coordinator of mirrors, each part of the sync has a loop of its own, so a slow registry does not delay the
- * offsets of groups. Other brokers use only the connection, for `verify`.
+ * Keeps a mirror's topics, group offsets, ACLs and schemas equal to those of its source. Each of these is a *part* of the sync, and the
+ * part `promoted` watches the source for writes after a promotion. On the broker that coordinates the mirrors, each part has its own loop,
+ * so a slow registry does not delay the offsets. Other brokers use only the connection, for `verify`.
  */
 export class MirrorSync {
   readonly name: string;
@@ -41,7 +42,7 @@ export class MirrorSync {
   #version = 0;
   #groupsSyncedMs: number | undefined;
   readonly #outage = { lastMs: Number.NEGATIVE_INFINITY };
-  /** Counts the calls of `endRegistryReading`. A reading that may be ended stops when this rises. */
+  /** Counts the calls of `endRegistryReading`. A run with `mayBeEnded` stops reading the registry when this rises. */
   #endedReadings = 0;
   #isClosed = false;
 
@@ -98,7 +99,7 @@ export class MirrorSync {
     else this.#results.clear();
   }
 
-  /** Runs one part, after a run of it that has begun. Never rejects: a failure is a notice of the kind `source`. */
+  /** Runs one part, once any earlier run of it has ended. Never rejects: a failure is a notice of the kind `source`. */
   sync(part: SyncPart, { mayBeEnded = false }: { mayBeEnded?: boolean } = {}): Promise<SyncResult> {
     const endedBefore = this.#endedReadings;
     const isEnded = (): boolean => mayBeEnded && this.#endedReadings > endedBefore;

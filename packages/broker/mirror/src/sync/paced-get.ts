@@ -1,11 +1,13 @@
-/** Keeps the requests of one reading below the rate of a registry. */
+/** Limits the rate of the requests to the source's schema registry. */
 import { wait } from '@ottla/base';
 import { registryPauseMsMax, registryRefusalsMax, registryResponsesToRecover } from '../plans/limits.ts';
 import type { HttpGet, SyncContext } from './sync-context.ts';
 
 type RegistryPorts = Pick<SyncContext, 'httpGet' | 'clock' | 'timers'>;
 
-/** After a refusal all requests pause, and then continue at half the rate, because other clients use the same quota. */
+/**
+ * Wraps `httpGet` in a rate limit. After status 429, all requests pause and continue at half the rate, as other clients share the quota.
+ */
 export function pacedGet({ httpGet, clock, timers }: RegistryPorts, requestsPerSecond: number): HttpGet {
   const gapMsMin = 1000 / requestsPerSecond;
   let gapMs = gapMsMin;

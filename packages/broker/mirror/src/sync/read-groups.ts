@@ -44,7 +44,7 @@ export async function readGroups(
   const others = [...listings.keys()].filter((groupId) => groupId !== '' && !chosen.has(groupId));
   if (others.length > 0)
     notices.push(remark('group', '', `--groups leaves out the offsets of ${namesText(others.sort())}`));
-  // Otherwise each group of a broker that has just died would wait for its own timeout.
+  // The first failure of each source broker, so that the other groups of a dead broker do not each wait for a timeout.
   const failures = new Map<number | undefined, string>();
   await forEachParallel(chosen, syncRequestsMax, async (groupId) => {
     const listed = listings.get(groupId) ?? [];
@@ -64,7 +64,7 @@ export async function readGroups(
   return { groups: groups.sort((one, other) => (one.groupId < other.groupId ? -1 : 1)), notices };
 }
 
-/** The notices tell why groups may be missing. */
+/** Asks each broker of the source for its groups. The notices tell why groups may be missing. */
 async function listGroups(source: SourceClient): Promise<{ listings: Map<string, ListedGroup[]>; notices: Notice[] }> {
   const listings = new Map<string, ListedGroup[]>();
   const problems: string[] = [];
@@ -87,7 +87,10 @@ async function listGroups(source: SourceClient): Promise<{ listings: Map<string,
   return { listings, notices: problems.map((problem) => blocker('group', '', problem)) };
 }
 
-/** While a group moves between brokers, none may list it, or two. So absence proves no deletion, and one listing may be stale. */
+/**
+ * Reads one group's state and offsets from its coordinator, or returns the reason of a failure. While a group moves between brokers, none
+ * may list it, or two. The source is then asked for the coordinator.
+ */
 async function readGroup(
   source: SourceClient,
   groupId: string,

@@ -8,6 +8,10 @@ import { type Notice, namesText, remark, warning } from '../plans/notices.ts';
 import type { RegistryReader } from './read-registry.ts';
 import type { SyncRun } from './sync-run.ts';
 
+/**
+ * Keeps this registry from assigning the schema ids of the subjects that the mirror excludes. Copied records may contain such an id. If a
+ * new schema got it here, readers would decode those records with the wrong schema.
+ */
 export async function reserveExcludedIds(
   { context: { metadata, services }, mirror, isCheck }: SyncRun,
   reader: RegistryReader,

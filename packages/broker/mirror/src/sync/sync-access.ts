@@ -38,7 +38,7 @@ export async function syncAccess(run: SyncRun): Promise<SyncResult> {
   };
 }
 
-/** For a mirror that has ended: the rights that differ at the source since. */
+/** Warnings about the ACLs that have changed at the source since all topics were promoted. It changes nothing. */
 export async function unfollowedAcls(run: SyncRun): Promise<Notice[]> {
   const result = await syncAcls({ ...run, isCheck: true }).catch(messageOf);
   if (typeof result === 'string')
@@ -77,11 +77,11 @@ async function syncAcls(run: SyncRun): Promise<Pick<AclsPlan, 'wanted' | 'notice
   );
   const plan = planAcls(context.metadata.image(), mirror(), acls, context.services.acls.groupPrefixes);
   const notices = [...plan.notices];
-  const held =
+  const revertBlocker =
     plan.create.length + plan.remove.length === 0
       ? undefined
       : await whyNotFollowed(run).catch((error: unknown) => blocker('source', '', messageOf(error)));
-  if (held !== undefined) notices.push(held, ...(await revoke(run, plan)));
+  if (revertBlocker !== undefined) notices.push(revertBlocker, ...(await revoke(run, plan)));
   else if (!run.isCheck) await perform(run, plan);
   if (acls.length > 0 && !context.services.acls.isEnforced)
     notices.push(
@@ -127,7 +127,7 @@ async function perform({ context, mirror }: SyncRun, { create, remove, forget, c
   );
 }
 
-/** Without the Describe permission on the cluster, ListGroups omits groups and reports no error. DescribeAcls needs the same right. */
+/** Warns if the user may not describe the source cluster. ListGroups then omits groups silently, so DescribeAcls serves as the test. */
 async function hiddenGroups({ source, mirror }: SyncRun): Promise<Notice[]> {
   if (choiceOf(mirror()).groups === '') return [];
   const ofCluster = { ...everyAcl, resourceTypeFilter: AclResourceType.cluster };

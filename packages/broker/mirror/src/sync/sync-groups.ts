@@ -30,7 +30,10 @@ interface SyncedGroups extends SyncResult {
   readonly diverged: readonly string[];
 }
 
-/** With `promoting`, it copies only the offsets in these topics, and none that an open transaction may change. */
+/**
+ * Reads the source's group offsets, caps them at the ends of the copies, and stores them here. With `promoting`, it copies only the offsets
+ * in these topics, and none that an open transaction may change.
+ */
 export async function syncGroups(run: SyncRun, promoting?: ReadonlySet<string>): Promise<SyncedGroups> {
   const { context, source, mirror } = run;
   const names = new Set([...(await copyingTopics(run)).keys()].filter((name) => promoting?.has(name) !== false));
@@ -46,9 +49,16 @@ export async function syncGroups(run: SyncRun, promoting?: ReadonlySet<string>):
   const remaining = await copyingTopics(run);
   const copies = await context.describeCopies(mirror().name);
   const groups = all.filter(({ offsets }) => offsets.length > 0);
-  const held = all.length === 0 ? undefined : await whyNotFollowed(run, copies);
-  if (held !== undefined)
-    return { count: groups.length, notices: [...notices, held], isPartial: true, groups, copies, diverged: [] };
+  const revertBlocker = all.length === 0 ? undefined : await whyNotFollowed(run, copies);
+  if (revertBlocker !== undefined)
+    return {
+      count: groups.length,
+      notices: [...notices, revertBlocker],
+      isPartial: true,
+      groups,
+      copies,
+      diverged: [],
+    };
   const topics = withCopies(remaining, copies);
   const plans = all
     .filter(({ isShare }) => isShare !== true)
@@ -118,7 +128,7 @@ function withCopies(ids: ReadonlyMap<string, TopicId>, copies: readonly Partitio
   return topics;
 }
 
-/** The topics in which the group keeps other offsets, or the reason of a failure. */
+/** Sends the offsets to the group's coordinator. Returns the topics in which the group keeps its own, or the reason of a failure. */
 async function send(
   { services, peers, nodeId }: SyncContext,
   { groupId, offsets }: Pick<OffsetsPlan, 'groupId' | 'offsets'>,
@@ -136,7 +146,7 @@ async function send(
   return errorByCode(response.errorCode)?.sentence ?? `error ${response.errorCode}`;
 }
 
-/** On the group's coordinator. No `await` lies between the checks and the change, so a delayed request changes no promoted topic. */
+/** Stores copied offsets, on the group's coordinator. No `await` follows the checks, so a delayed request changes no promoted topic. */
 export async function storeOffsets(
   { metadata, services }: SyncContext,
   request: StoreMirroredOffsetsRequest,

@@ -1,4 +1,4 @@
-/** The input and the result of one part of a sync. Each part reads the source, plans, and performs the plan. */
+/** The input and the result of one run of a sync part, such as topics or groups. Each reads the source, plans changes, and applies them. */
 import type { SourceClient, SourceConfig } from '@ottla/kafka-source';
 import type { MirrorState, MirrorTopic } from '@ottla/metadata-core';
 import type { Notice } from '../plans/notices.ts';
@@ -8,7 +8,7 @@ export interface SyncRun {
   readonly context: SyncContext;
   readonly source: SourceClient;
   readonly config: SourceConfig;
-  /** If true, the mirror is not in the metadata, and nothing may be changed. */
+  /** True for a dry run, as in `ottla mirror check`. Nothing may be changed, and the mirror may not be in the metadata. */
   readonly isCheck: boolean;
   /** The last time, on the monotonic clock, at which the source did not respond, had no leaders, or was shorter than a copy. Missing in a check. */
   readonly outage?: { lastMs: number };
@@ -19,7 +19,7 @@ export interface SyncRun {
 }
 
 export interface SyncResult {
-  /** The number of things that follow the source. */
+  /** How many topics, groups, ACLs or schema versions this part copies. */
   readonly count: number;
   readonly notices: readonly Notice[];
   /** Whether some work must wait for the next run, for example for the leader of a partition. */

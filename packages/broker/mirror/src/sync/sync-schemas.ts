@@ -31,7 +31,7 @@ export async function syncSchemas(run: SyncRun): Promise<SyncResult> {
     const message = 'no schemas are copied; if your records have some, add --from-registry URL';
     return { count: 0, notices: [forMove(remark('schema', '', message))] };
   }
-  // A reading can take minutes. `link` throws at a pause, a promotion or the stop of this node, and so ends it.
+  // Reading can take minutes. `mirror()` throws after a pause, a promotion or the stop of this node, and so cancels it.
   const httpGet: HttpGet = (url, options) => {
     mirror();
     return context.httpGet(url, options);
@@ -78,8 +78,8 @@ export async function syncSchemas(run: SyncRun): Promise<SyncResult> {
 }
 
 /**
- * A reverted source gives the version numbers that it has lost to other schemas. Following it would delete the only copy of a schema that
- * copied records need, and free its id for another one. So a subject that would lose a version waits, and the others are copied.
+ * Drops the steps of subjects that would lose a version, if the source may be reverted (see `reverted-source.ts`). Such a source reuses its
+ * lost version numbers for other schemas. Following it would delete the only copy of a schema that copied records need.
  */
 async function withoutBackwardSteps(
   run: SyncRun,
@@ -100,7 +100,7 @@ async function withoutBackwardSteps(
   return held === undefined ? { steps } : { steps: steps.filter(({ subject }) => !losing.has(subject)), held };
 }
 
-/** Registries print one schema in different ways, so different texts are parsed and compared. */
+/** The source's ids that belong to another schema here. Registries format a schema differently, so unequal texts are parsed first. */
 async function findTakenIds(
   { metadata, services }: SyncContext,
   subjects: readonly SourceSubject[],
@@ -136,7 +136,7 @@ function rehearsal({ metadata, services, defaults }: SyncContext): SchemasServic
   });
 }
 
-/** A refused step ends the work on its subject only. */
+/** Applies the steps, and returns a notice for each subject with a rejected one. The later steps of that subject are skipped. */
 async function perform(schemas: SchemasService, steps: readonly SchemaStep[]): Promise<Notice[]> {
   const failures = new Map<string, Notice>();
   for (const { subject, ...step } of steps) {

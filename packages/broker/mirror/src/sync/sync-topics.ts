@@ -22,10 +22,10 @@ export async function syncTopics(run: SyncRun): Promise<SyncResult & { readonly 
   if (isFinished(metadata.image(), run.mirror())) return { count: 0, topics: [], notices: [] };
   const plan = planTopics(metadata.image(), run.mirror(), described, context.defaults);
   // New topics and partitions take nothing away, so they are copied also from a source that has gone backwards.
-  const held = plan.alter.length === 0 ? undefined : await whyNotFollowed(run);
-  const performed = await perform(run, held === undefined ? plan : { ...plan, alter: [] });
+  const revertBlocker = plan.alter.length === 0 ? undefined : await whyNotFollowed(run);
+  const performed = await perform(run, revertBlocker === undefined ? plan : { ...plan, alter: [] });
   const notices = [...plan.notices, ...performed, ...unchosen(run, names, followed)];
-  if (held !== undefined) notices.push(held);
+  if (revertBlocker !== undefined) notices.push(revertBlocker);
   if (described.some(isOfOttla)) {
     notices.push(...leftAtOttla);
     if (!run.isCheck && !run.mirror().notes.has(ottlaSourceNote))

@@ -1,4 +1,7 @@
-/** A damaged replica gives up its files only when its leader has all records on stable storage (INV-REPAIR-3). */
+/**
+ * Lets a replica ask its partition's leader to sync its log to disk, and serves that request on the leader. A damaged replica asks before
+ * it discards its own files, which might otherwise be the only durable copy of some records (INV-REPAIR-3).
+ */
 import type { PartitionIndex, TopicId } from '@ottla/base';
 import type { PartitionState } from '@ottla/metadata-core';
 import type { PartitionTable } from '@ottla/partitions';

@@ -1,4 +1,7 @@
-/** The work of one broker for its whole site. All that a successor needs is in the metadata. */
+/**
+ * Drives a site (one cluster of a standby pair) from one of its brokers. Its state is in the metadata, so another broker can take over. A
+ * *round* is one attempt at the work of the site's phase, such as copying the next recovery point, or a promotion.
+ */
 import { type LogFields, messageOf, type Repeater, repeat, retryGraceMs, ThrottledLog, untilWoken } from '@ottla/base';
 import type { DescribeOwnRoundResponse } from '@ottla/rpc';
 import type { Contact } from '../contact.ts';

@@ -1,6 +1,9 @@
 /**
- * The work of the phases in which a site changes its role. Each brings all logs back to the site's complete recovery point, and then enters
- * the next phase. If the coordinating broker fails, the next one repeats the work from its start.
+ * The work of the phases in which a site (one cluster of the pair) changes its role. Each truncates all logs to the site's recovery point,
+ * and then enters the next phase. If the coordinating broker fails, the next one repeats the work from its start.
+ *
+ * A *recovery point*, or point, is one consistent moment of the primary: its metadata, and a range of offsets in each partition, called a
+ * *cut*. A standby has one complete point, and its logs may already have records of the next one.
  *
  * For example, east fails. West is promoted at its point, where `orders-0` ends at 100 (`promote`). East comes back with 120 records, and
  * learns of that point (`adoptPromotionPoint`). It saves the last 20 in a file, truncates its log, and follows west (`finishReturn`).
@@ -18,7 +21,7 @@ import type { SiteClient } from '../site-client.ts';
 import type { Round } from './round.ts';
 
 export async function promote(round: Round): Promise<void> {
-  await cutAllBack(round);
+  await truncateLogsToPoint(round);
   await round.enter('primary');
 }
 
@@ -27,20 +30,21 @@ export async function startDrill(round: Round): Promise<void> {
   const { context } = round;
   const pages = await pagesOf(changesBetween(emptyImage, context.metadata.image()), context);
   await round.apply(pages.map((page, index): MetadataRecord => ({ kind: 'pointPageSaved', index, page })));
-  await cutAllBack(round);
+  await truncateLogsToPoint(round);
   await round.enter('drill');
 }
 
 /** Restores the metadata that `startDrill` has saved. That needs no primary, which may have been lost during the drill. */
 export async function endDrill(round: Round): Promise<void> {
-  await cutAllBack(round);
+  await truncateLogsToPoint(round);
   await round.apply(changesBetween(round.context.metadata.image(), round.site.saved.reduce(withPage, emptyImage)));
   await round.enter('following');
 }
 
 /**
- * A replaced primary takes the point at which its successor was promoted as its own. Up to there, both sites have the same records. The
- * exception is a site that was started from an older snapshot, which must compare its batches in a rewind. The era counts promotions.
+ * On a replaced primary: fetches and stores the point at which its successor was promoted. Up to there, both sites have the same records,
+ * unless this one was started from an older snapshot. It is then marked for a *rewind*, which compares the batches of both sites and
+ * removes those that differ. The era counts promotions.
  */
 export async function adoptPromotionPoint(round: Round, client: SiteClient): Promise<void> {
   const { site, context } = round;
@@ -61,11 +65,11 @@ export async function adoptPromotionPoint(round: Round, client: SiteClient): Pro
 }
 
 export async function finishReturn(round: Round): Promise<void> {
-  await cutAllBack(round);
+  await truncateLogsToPoint(round);
   await round.enter('following');
 }
 
-function cutAllBack(round: Round): Promise<void> {
+function truncateLogsToPoint(round: Round): Promise<void> {
   const topics = [...round.context.metadata.image().topics.values()];
   return round.reachCuts(
     topics.flatMap(({ id, partitions }) => partitions.map((_, index) => cutOf(id, index, round.site.ranges.get(id)))),

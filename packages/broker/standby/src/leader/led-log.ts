@@ -63,7 +63,7 @@ export class LedLog {
     return new Error(`${this.partition.topicName}-${this.partition.index}: ${problem}`);
   }
 
-  /** No `await` may lie between this check and a change of the log. */
+  /** Throws unless the job and the leader epoch are still current. No `await` may lie between this check and a change of the log. */
   mustLead(): void {
     const { isLeader, leaderEpoch } = this.partition;
     if (!this.job.isWanted() || !isLeader || leaderEpoch !== this.#leaderEpoch)

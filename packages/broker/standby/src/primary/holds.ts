@@ -26,6 +26,7 @@ function ledPartitions({ partitions }: StandbyContext): Partition[] {
   return [...partitions].filter(({ isLeader }) => isLeader);
 }
 
+/** The range of offsets (cut) that each partition has now, or the reason why no point can be taken. */
 function cutsOf(led: readonly Partition[]): ReturnType<PointKind['cuts']> {
   // Give way to another hold, such as that of a backup. The standby asks again within a second.
   if (led.some(({ currentHold }) => currentHold !== undefined)) return 'it is held for another point';

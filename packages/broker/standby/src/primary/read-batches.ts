@@ -1,5 +1,5 @@
 /**
- * Reads the batches of a point for the standby.
+ * Sends the standby the batches of a recovery point. The point has a range of offsets in each partition, called its cut.
  *
  * INV-STANDBY-3: a standby gets a batch only while the log still has every record of the cut that the standby lacks. If compaction has used
  * a record or a commit marker after the cut, the point would lack the last value of a key.

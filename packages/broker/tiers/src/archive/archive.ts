@@ -1,3 +1,7 @@
+/**
+ * A partition's *archive* is its batches in the bucket. They are in segment objects, which are read in chunks. A manifest lists the newest
+ * segments, and pages that list the older ones. The metadata has a *pointer*: the name of the current manifest, and a summary of it.
+ */
 import { assert, ObjectStoreError } from '@ottla/base';
 import type { AbortedTransaction, KeyRows, LogHistory } from '@ottla/log';
 import type { ArchivePointer } from '@ottla/metadata-core';
@@ -58,8 +62,9 @@ export class Archive {
   }
 
   /**
-   * What can be continued of an archive; undefined if its manifest is lost. That is not taken from the cache, because another owner may
-   * have deleted it. Lost segments at the end are left out: a manifest may arrive after the sweep of its commit.
+   * Opens an archive without the lost segments at its end; undefined if nothing usable is left. It bypasses the cache, because another
+   * owner of the bucket may have deleted the manifest. Segments can be missing if a delayed manifest arrives after their garbage
+   * collection.
    */
   static async salvage(location: ArchiveLocation, name: string): Promise<Archive | undefined> {
     const lost = (error: unknown): undefined => {

@@ -82,8 +82,8 @@ export class ArchiveCheck {
   }
 
   /**
-   * Finds records that a point needs, but that were deleted before their upload. Suppose the point needs 0 to 19, and the partition began at 15
-   * when its manifest was written. Then a segment from 10 on whose first batch is 15 is a gap. Lost objects are left to `losses`.
+   * Finds records that a backup point needs, but that were deleted before their upload. Suppose it needs 0 to 19, and the log began at 15
+   * when the manifest was written. Then a segment from 10 on whose first batch is 15 is a gap. Lost objects are left to `losses`.
    */
   async gap(name: string, wanted: Offsets): Promise<Loss | undefined> {
     const { reads = () => true } = this.#options;

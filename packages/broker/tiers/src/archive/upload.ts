@@ -1,4 +1,4 @@
-/** Appends batches of a log to its archive. The segments there have their own bounds, so it does not matter where a replica has rolled. */
+/** Uploads batches of a log to its archive in the bucket. The archive's segments are independent of the segment files of any replica. */
 import { type Budget, type BufferRef, backgroundStep, type Offset, type Platform, releaseAll } from '@ottla/base';
 import {
   type AbortedTransaction,
@@ -40,7 +40,7 @@ export class UploadOutdated extends Error {
   override readonly name = 'UploadOutdated';
 }
 
-/** The archive with further segments, which are in the bucket. They are read one after another, and uploaded at the same time. */
+/** Uploads the next segments, and returns the archive with them added. They are read one after another, and uploaded concurrently. */
 export async function uploadSegments(archive: Archive, upload: Upload): Promise<Archive> {
   const { log, segmentBytes } = upload;
   const { bucket } = archive.location;

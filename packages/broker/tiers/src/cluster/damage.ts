@@ -24,8 +24,9 @@ interface Assessment {
 }
 
 /**
- * Forgets the suspects of each folder in which nothing is lost. The archive of a tiered partition may have the only copy of its records, so
- * it is never emptied. Its leader learns of the loss from the cluster's next claim on the bucket, and uploads again what it still has.
+ * Reads the suspects again, and returns the damage of each point. It forgets the suspects of folders in which nothing is lost, and empties
+ * damaged archives so that they are uploaded again. A tiered archive may have the only copy of its records, so it is never emptied. Its
+ * leader learns of the loss from the cluster's next claim on the bucket, and uploads again what it still has.
  */
 export async function assessDamage(context: StorageContext, suspects: Suspects): Promise<Assessment> {
   const complete = context.metadata.image().bucket.points.filter(({ isComplete }) => isComplete);
@@ -119,7 +120,9 @@ class LossSearch {
   }
 }
 
-/** The commit has the leader's epoch and the next version, as that of an upload in flight has, so only one of the two succeeds. */
+/**
+ * Commits an empty archive, unless it is tiered. It uses the next version, as an upload in flight does, so only one of the two succeeds.
+ */
 async function emptyArchive({ metadata }: StorageContext, topicId: TopicId, partition: number): Promise<boolean> {
   for (let attempt = 0; attempt < requestAttemptsMax; attempt += 1) {
     const image = metadata.image();

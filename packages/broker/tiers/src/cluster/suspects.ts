@@ -9,14 +9,14 @@ export const pointsFolder = 'points/';
  * began, or the operator has put them back.
  */
 export class Suspects {
-  /** Nonces by folder. No set is empty. */
+  /** The random parts of the objects' names (nonces), by folder. No set is empty. */
   readonly byFolder: Map<string, Set<number>> = new Map();
 
   add(folder: string, nonces: Iterable<number>): void {
     for (const nonce of nonces) this.byFolder.set(folder, (this.byFolder.get(folder) ?? new Set<number>()).add(nonce));
   }
 
-  /** For a claim. It has those that were found last, because a log most likely still has their records. */
+  /** A bounded list to publish in the bucket's next claim. It has the suspects found last, whose records a log most likely still has. */
   report(): LostObjects {
     const folders = [...this.byFolder].slice(-reportedFoldersMax);
     return Object.fromEntries(

@@ -1,7 +1,7 @@
 /**
- * After a take-over, the metadata may be older than the bucket, or another cluster may have written there. This chooses the archive with
- * which a partition continues. A wrong choice deletes nothing: if tiered records are left out, a mark in the bucket keeps all objects of the
- * earlier eras.
+ * Chooses the archive (a partition's batches in the bucket) with which a partition continues after a take-over, when the cluster has made
+ * itself the owner of the bucket. Its metadata may then be older than the bucket, or another cluster may have written there. Each take-over
+ * starts a new *era*. A wrong choice deletes nothing: if tiered records are left out, a mark in the bucket keeps the earlier eras' objects.
  */
 import { assert, type LeaderEpoch } from '@ottla/base';
 import type { PartitionLog } from '@ottla/log';
@@ -89,7 +89,7 @@ export function chooseArchive(found: FoundArchives, replica: ReplicaState): Arch
   return partOf(inputs, candidate, Math.max(0, ...ends.filter((end) => end <= usable)));
 }
 
-/** An archive that has only served the backup lacks the older records. Of two equal ones, this cluster's newer one has the right start. */
+/** Prefers a tiered `own` to an untiered `other`, and otherwise the higher usable end. At a tie, this cluster's newer archive wins. */
 function better(inputs: Inputs): Candidate | undefined {
   const { own, other, pointer } = inputs;
   if (own === undefined || other === undefined) return own ?? other;
@@ -98,7 +98,7 @@ function better(inputs: Inputs): Candidate | undefined {
   return gain > 0 || (gain === 0 && other.era === pointer.era) ? other : own;
 }
 
-/** A log that has other records keeps them, so the archive ends where they differ. The exceptions are for tiered archives. */
+/** The offset up to which an archive can be kept: where it and the leader's log differ, or its end if the log is to adopt its records. */
 function usableEnd({ log, pointer, wantsTiers, isLeader, own }: Inputs, { manifest, era }: Candidate): number {
   const { isTiered, firstOffset, endOffset, epochs } = manifest;
   const agreed = agreedEnd(log, manifest, era === pointer.era);
@@ -110,7 +110,10 @@ function usableEnd({ log, pointer, wantsTiers, isLeader, own }: Inputs, { manife
   return followsLog || !isLeader ? endOffset : agreed;
 }
 
-/** Two logs with the same epoch at an offset are equal up to there. Records before the epochs that the log knows count as equal. */
+/**
+ * The offset up to which the log and the archive have the same records, judged by their leader epochs. Records from before the epochs that
+ * the log knows count as equal.
+ */
 function agreedEnd(log: ReplicaState['log'], { epochs, endOffset }: Manifest, isOwnEra: boolean): number {
   const remoteEnd = Math.min(log.startOffset, endOffset);
   let agreed = epochBefore(log, remoteEnd) < 0 ? remoteEnd : 0;
@@ -126,7 +129,7 @@ function agreedEnd(log: ReplicaState['log'], { epochs, endOffset }: Manifest, is
   return agreed;
 }
 
-/** The segments up to `end`, unless they lack the first records of the log, or records that compaction has removed because of later ones. */
+/** Keeps the segments up to `end`. Keeps none if they lack the log's first records, or records compacted because of ones after `end`. */
 function partOf(inputs: Inputs, candidate: Candidate | undefined, end: number): ChosenArchive {
   const { log, pointer, startOffset, wantsTiers } = inputs;
   const { firstOffset = 0, completeOffset = 0, isTiered = pointer.isTiered } = candidate?.manifest ?? {};
@@ -144,7 +147,7 @@ function partOf(inputs: Inputs, candidate: Candidate | undefined, end: number): 
   };
 }
 
-/** False only where it is plain that the result has all tiered records that were not deleted. `whole` is the result, if nothing is cut off. */
+/** Whether the choice may omit tiered records that were not deleted; true in doubt. `whole` is the chosen archive if it is kept whole. */
 function leavesOutRecords(inputs: Inputs, whole: Candidate | undefined, endOffset: number): boolean {
   const { own, other, hasBranches, pointer, isLeader } = inputs;
   if (hasBranches || (pointer.isTiered && pointer.manifest !== '' && endOffset < pointer.endOffset)) return true;

@@ -40,8 +40,9 @@ export function batchesWithin(chunk: Uint8Array, startOffset: number, endOffset:
 }
 
 /**
- * A copy for a leader in this epoch. A producer may have written sequence 0 to the old topic, and now writes sequence 0 to the new one.
- * If the log knew its id, it would drop that batch as a duplicate. So only transactions keep a producer, to find their markers.
+ * Copies the batches with this leader epoch, and without their producer ids. A producer may have written sequence 0 to the old topic, and
+ * now writes sequence 0 to the new one, which would be dropped as a duplicate. Transactional batches get a `retiredId`, to match their
+ * markers.
  */
 export function restoredBatches(batches: Uint8Array, leaderEpoch: LeaderEpoch, crc32c: Crc32c): Uint8Array {
   const bytes = new Uint8Array(batches);

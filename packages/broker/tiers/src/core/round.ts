@@ -1,4 +1,4 @@
-/** Decides whether the leader of a partition has work on its archive, and which. */
+/** Decides the next *round* of a partition's leader: one unit of work on its archive, which is the partition's batches in the bucket. */
 import { assert } from '@ottla/base';
 import type { ArchivePointer } from '@ottla/metadata-core';
 import { tinySegmentsMax } from '../limits.ts';
@@ -16,7 +16,7 @@ export interface ArchiveOrigin extends CompactionMarks {
 
 export interface RoundFacts {
   readonly pointer: ArchivePointer;
-  /** `BucketState.era`. */
+  /** `BucketState.era`, which changes when a cluster takes the bucket over. */
   readonly era: number;
   /** Whether the topic has `remote.storage.enable`. */
   readonly wantsTiers: boolean;
@@ -102,9 +102,9 @@ function isWasteful({ pointer, log, isCompacted, config: { segmentBytes } }: Rou
 }
 
 /**
- * Each new point refers to all segments of the archive, so a value that compaction has removed from the log would stay in the bucket
- * for ever. The archive begins again at most once in `backup.retention.ms`. A point must have used it first: with a retention that
- * is shorter than the upload, none would ever be complete.
+ * Whether to rewrite a backup because compaction has removed values from the log. Each backup point refers to all segments, so these values
+ * would otherwise stay in the bucket for ever. That happens at most once in `backup.retention.ms`, and only after a point has used the
+ * archive. Otherwise no point would ever complete if the retention is shorter than the upload.
  */
 function mustForget({ origin, log, newestPointMs, expiryMs, config }: RoundFacts): boolean {
   if (origin === undefined || newestPointMs <= origin.uploadedAtMs) return false;

@@ -1,6 +1,6 @@
 /**
  * Decides when a replica works with the bucket, and what becomes of the backup point that waits for it. `decideStarts` of the log decides
- * what is deleted. Times are monotonic.
+ * what is deleted. Times are monotonic. A *pin* is the range of offsets that a backup point waits for, and keeps them from deletion.
  *
  * Rounds of uploads and checks of retention run independently, so retention goes on while uploads fail. Each of them is:
  *

@@ -26,7 +26,7 @@ interface RoundChange extends Change {
 export class Archiver {
   /** The highest offset below which a deletion has been requested. The log may still be removing those records. */
   deletedEnd = 0;
-  /** The last cut that this replica has made for a backup point. */
+  /** The range of offsets (cut) that this replica has last reported for a backup point. */
   ownCut: (SiteCut & { readonly attempt: string }) | undefined;
   readonly #partitionArchive: PartitionArchive;
   /** The records that a backup point waits for; undefined if none waits. */
@@ -132,6 +132,7 @@ export class Archiver {
     }
   }
 
+  /** Drops the deleted segments from `continued`, uploads the log's new batches, and commits the result if anything has changed. */
   async #extend(change: RoundChange, continued: Archive, isRewrite: boolean): Promise<void> {
     const partitionArchive = this.#partitionArchive;
     const { log, context, partition, isTiered } = partitionArchive;
@@ -186,8 +187,9 @@ export class Archiver {
   }
 
   /**
-   * An offset below which all records lie that have made compaction remove others. The log's end is always safe, but it would spoil the
-   * waiting point of a busy log. So the point's end is used if compaction has not passed it and no other leader or source wrote since.
+   * An offset such that compaction has removed records only because of newer ones below it. The log's end always qualifies, but a waiting
+   * backup point that ends earlier would then fail. So the point's end is used if compaction has not passed it, and this leader has made
+   * all writes since.
    */
   #completeOffset(): number {
     const { log, partition } = this.#partitionArchive;

@@ -6,7 +6,7 @@ import { reattach } from './reattach.ts';
 
 type Role = CatchUpFacts['role'];
 
-/** Carries out `nextCatchUp` for one replica. */
+/** Takes from the bucket what one replica's log needs before it can lead or follow. `nextCatchUp` decides the steps. */
 export class LogCatchUp {
   readonly #partitionArchive: PartitionArchive;
   #acceptedEnd = -1;

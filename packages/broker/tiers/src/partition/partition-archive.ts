@@ -48,7 +48,7 @@ export class PartitionArchive {
     return this.wantsTiers && this.pointer.isTiered;
   }
 
-  /** False if the bucket may have a newer archive than the metadata. */
+  /** Whether the pointer was committed since the last take-over of the bucket. If not, the bucket may have a newer archive. */
   get isVerified(): boolean {
     const { owner, era } = this.context.metadata.image().bucket;
     return owner !== '' && this.pointer.era === era;

@@ -1,4 +1,7 @@
-/** The first work of a leader in a new era: it reads what the bucket has, lets `chooseArchive` decide, and commits the result. */
+/**
+ * Chooses a partition's archive again after a take-over of the bucket, which starts a new era. The leader reads which archives the bucket
+ * has, lets `chooseArchive` decide, and commits the result.
+ */
 
 import type { ArchivePointer } from '@ottla/metadata-core';
 import { Archive } from '../archive/archive.ts';
@@ -29,7 +32,7 @@ export async function reattach(partitionArchive: PartitionArchive): Promise<void
   else if (candidate !== undefined) context.logger.info('remote.archive.found', fields);
 }
 
-/** Each repetition has one more page of the two manifests. */
+/** Calls `chooseArchive`, and again after downloading each page of a manifest that it asks for. */
 async function choose(partitionArchive: PartitionArchive, found: FoundArchives): Promise<ChosenArchive> {
   const { log, pointer, startOffset, wantsTiers, partition, location } = partitionArchive;
   const choice = chooseArchive(found, { log, pointer, startOffset, wantsTiers, isLeader: partition.isLeader });

@@ -29,7 +29,7 @@ export class TieredPartition implements PartitionTiers {
   readonly #archiver: Archiver;
   readonly #catchUp: LogCatchUp;
   readonly #state = newReplicaState();
-  /** Requests of DeleteRecords that wait for the open pin. */
+  /** DeleteRecords requests that wait for the upload of pinned records, which a backup point in progress needs. */
   readonly #waitingDeletions = new Set<() => void>();
   /** The reader of both tiers. It is replaced after a take-over of the bucket (a new era), which makes its cached chunks invalid. */
   #records: { readonly era: number; readonly view: TieredRecords } | undefined;
@@ -124,7 +124,9 @@ export class TieredPartition implements PartitionTiers {
     this.#archiver.deletedEnd = Math.max(this.#archiver.deletedEnd, offset);
   }
 
-  /** On the leader: the records of a point, which are pinned from here on. */
+  /**
+   * On the leader: returns the range of offsets that belongs to a backup point, and pins it, so that it is not deleted before its upload.
+   */
   cut(attempt: string): SiteCut {
     const { pointer, isVerified } = this.#partitionArchive;
     // An earlier leader may have deleted more than this replica.
@@ -134,12 +136,13 @@ export class TieredPartition implements PartitionTiers {
       startOffset: Math.max(this.#partitionArchive.startOffset, archiveStart),
     };
     this.#archiver.ownCut = { ...cut, attempt };
-    // The version is known only after the hold, so the pin has no result before `collect`.
+    // The coordinator sends the archive's version later, with `collect`. Until then, Infinity keeps the pin from succeeding.
     if (cut.startOffset < cut.endOffset)
       this.#step({ kind: 'pinned', attempt, cut: { ...cut, archiveVersion: Infinity } });
     return cut;
   }
 
+  /** Returns the manifest that has the point's records. Until they are uploaded, its name is empty, and the coordinator asks again. */
   collect(attempt: string, cut: PartitionCut): CollectedPartition {
     const pending = (problem: string): CollectedPartition => ({ manifest: '', isLost: false, problem });
     if (!this.partition.isLeader) return pending(this.#state.failure?.reason ?? 'its leader is not ready');

@@ -11,7 +11,7 @@ export interface ChunkContent {
 
 /** A chunk that is in memory, or on its way. */
 export interface Chunk extends Pick<ChunkEntry, 'startOffset' | 'endOffset' | 'length'> {
-  /** The chunks of its partition, by their first offsets. */
+  /** The map that lists this chunk: the cached chunks of its partition, by their first offsets. */
   readonly home: Map<number, Chunk>;
   readonly loaded: Promise<ChunkContent>;
   content: ChunkContent | undefined;

@@ -28,6 +28,7 @@ export interface OpenPoint extends PointContent {
   readonly image: MetadataImage;
 }
 
+/** One partition of a backup point, with the name and the configs of its topic. */
 export interface Part extends PointPartition {
   readonly topic: string;
   readonly isTiered: boolean;

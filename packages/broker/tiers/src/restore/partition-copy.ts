@@ -67,7 +67,7 @@ export class PartitionCopy {
     return bytes;
   }
 
-  /** Resolves with false if it has stopped at a lost object, which it may not skip. */
+  /** Downloads the partition into the log. Resolves with false if an object is lost and `skipsLost` is off. */
   async into(log: PartitionLog): Promise<boolean> {
     const { endOffset } = this.part;
     // The earlier restore has appended the markers of open transactions, which this one must count again.
@@ -107,7 +107,10 @@ export class PartitionCopy {
     return lostPage === undefined ? sentences : [...sentences, lostPage];
   }
 
-  /** The late start of a log alone proves no loss: the earlier restore may have been a take-over, or the object is back. */
+  /**
+   * Whether an interrupted restore has skipped to the log's start because of an object that is still lost. A late start alone does not
+   * prove it.
+   */
   async #beginsAfterLoss(log: PartitionLog): Promise<boolean> {
     if (!hasRecords(log) || log.startOffset <= this.#startOffset) return false;
     const before = { startOffset: log.startOffset - 1, endOffset: log.startOffset };

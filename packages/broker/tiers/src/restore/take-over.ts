@@ -85,7 +85,7 @@ export async function takeOver(taking: Taking): Promise<TakenOver> {
   return { state, discarded: later.ranges, discardedPoints: later.points.map(({ id }) => id) };
 }
 
-/** Some uploads follow every point, also the newest one of a cluster that was lost. They alone need no decision. */
+/** Sentences about what a take-over would delete. Empty if only a few uploads follow the point, as they follow every newest one. */
 function lossesOf({ id, takenAtMs, intervalMs }: Point, { ranges, uploadedAtMs, points }: LaterWrites): string[] {
   const newest = points.at(-1);
   if (newest === undefined && uploadedAtMs - takenAtMs <= 2 * intervalMs) return [];

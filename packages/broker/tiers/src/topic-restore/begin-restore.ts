@@ -107,7 +107,7 @@ export async function prepareRestore(
   };
 }
 
-/** If a topic is replaced and soon deleted, its newest point has the state that the operator has rejected. Only a replacement seals a topic. */
+/** Warns if the point was taken to undo a replacement, which the topic's seal shows. It has the state that the operator has rejected. */
 function defaultSourceWarnings({ open, topic }: Source): string[] {
   if (topic.seal === undefined) return [];
   return [
@@ -191,8 +191,8 @@ async function sourceAt({ bucket }: StorageContext, { topic: name, point }: Rest
 }
 
 /**
- * After a replacement, the newest point with the replaced topic is the held one that undoes it. A repeated command without `--point`
- * means the point of the first command, and must not undo that.
+ * The point to use without `--point`: the newest one with the topic. After a replacement, that is the point which undoes it. So a repeated
+ * command gets the point of the first command instead.
  */
 async function defaultSource(
   context: StorageContext,
@@ -211,7 +211,7 @@ async function defaultSource(
     : newest;
 }
 
-/** If a client has created the name again, the newest point has that nearly empty topic. Only the operator knows which one is meant. */
+/** Finds the newest point with a topic of this name. Throws if the points have several such topics, because the operator must choose. */
 async function newestSource({ bucket, metadata }: StorageContext, name: string, check: SourceCheck): Promise<Source> {
   const { points: kept, restored } = metadata.image().bucket;
   const points = kept.filter(({ id, isComplete }) => isComplete && !isGivenUpPoint(id, restored));
@@ -263,7 +263,7 @@ function offsetsIn(ranges: readonly Pick<Part, 'startOffset' | 'endOffset'>[]): 
   return ranges.reduce((sum, { startOffset, endOffset }) => sum + endOffset - startOffset, 0);
 }
 
-/** A queue begins at the start of its topic, so without its state it would run all jobs again. Its group has a config that marks it as a queue. */
+/** Whether job queues may need their positions from the point. Without them, a queue would run all jobs of its topic again. */
 function mayHaveQueues(open: OpenPoint, image: MetadataImage): boolean {
   const [before, now] = [open.image, image].map((one) => topicByName(one, offsetsTopicName)?.partitions.length);
   const hasQueue = [...open.image.configs.values()].some((own) => own.has(shareConfigs.start.name));

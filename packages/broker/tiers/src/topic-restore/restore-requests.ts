@@ -16,7 +16,7 @@ interface Preparation {
   readonly result: Promise<PreparedRestore | undefined>;
 }
 
-interface KeptPresent {
+interface TakenUndoPoint {
   readonly point: KeptPoint;
   readonly sealed: SealedEnds | undefined;
 }
@@ -89,7 +89,7 @@ export class RestoreRequests {
     if (command === undefined) return { ok: true, reply: done() };
     const { pointId } = command.source;
     const replaced = command.replacedId && metadata.image().topics.get(command.replacedId);
-    let kept: KeptPresent | undefined;
+    let kept: TakenUndoPoint | undefined;
     // No client has written to a topic that is still being restored, and no point would have it.
     if (
       replaced !== undefined &&
@@ -111,8 +111,8 @@ export class RestoreRequests {
   }
 
   /** Takes the undo point of the topic that is to be replaced. Undefined if it is not complete yet, and the client must ask again. */
-  #takeUndoPoint(undoPoint: UndoPoint, topicId: TopicId, sourcePointId: number): Promise<KeptPresent | undefined> {
-    const poll = async (sealed?: SealedEnds | string): Promise<KeptPresent | undefined> => {
+  #takeUndoPoint(undoPoint: UndoPoint, topicId: TopicId, sourcePointId: number): Promise<TakenUndoPoint | undefined> {
+    const poll = async (sealed?: SealedEnds | string): Promise<TakenUndoPoint | undefined> => {
       const point = await undoPoint.poll(topicId, sourcePointId, sealed);
       return point === undefined || typeof sealed === 'string' ? undefined : { point, sealed };
     };
@@ -150,7 +150,7 @@ export class RestoreRequests {
 }
 
 function safeguardsOf(
-  present: KeptPresent | undefined,
+  present: TakenUndoPoint | undefined,
   prepared: PreparedRestore | undefined,
 ): Pick<RestoreTopicResponse, 'undoPoint' | 'pausedRetention' | 'warnings'> {
   const kept = present?.point;

@@ -37,7 +37,7 @@ export class SourceCheck {
     this.#requestedAtMs = this.#context.clock.monotonicMs();
   }
 
-  /** In the order of the parts. Without `readsSegments`, only their lists are read. */
+  /** The offsets that each partition would lose to missing or damaged objects. Without `readsSegments`, it reads only the segment lists. */
   async losses(parts: readonly Part[], readsSegments: boolean): Promise<LostOffsets[]> {
     const filled = parts.filter(({ startOffset, endOffset }) => startOffset < endOffset);
     await forEachPart(readsSegments ? filled : [], async (part) => {
@@ -63,7 +63,7 @@ export class SourceCheck {
     return filled.flatMap((part) => found.get(part) ?? []);
   }
 
-  /** The offsets at the beginnings of the parts whose segments have no record from this time on. */
+  /** Counts the offsets at the start of the partitions whose segments have only records older than `timeMs`. */
   async offsetsBefore(parts: readonly Part[], timeMs: number): Promise<number> {
     let offsets = 0;
     await forEachPart(parts, async (part) => {
@@ -104,7 +104,7 @@ export class SourceCheck {
     return this.#throughOutages(() => check.losses(part.manifest, part));
   }
 
-  /** Failures count as one outage unless the work has run for a while between them. */
+  /** Repeats `work` while the bucket is unavailable, for up to `restoreCheckIdleMsMax`. A long attempt with progress restarts that time. */
   async #throughOutages<Result>(work: () => Promise<Result>): Promise<Result> {
     const { clock, bucket } = this.#context;
     for (let outageAtMs = clock.monotonicMs(); ; ) {

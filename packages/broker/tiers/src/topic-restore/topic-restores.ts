@@ -198,7 +198,10 @@ export class TopicRestores {
   }
 }
 
-/** A copy under another name gets no runs. If the replaced topic had the point, a schedule that it lacks was deleted on purpose. */
+/**
+ * Whether the topic's job schedules are restored too. Not under another name, and not if the replaced topic still had the point's history:
+ * a schedule that it lacks was then deleted on purpose.
+ */
 function needsSchedules(image: MetadataImage, { name, restore: { source, replaced } }: Restored): boolean {
   return hasCapability(image, 'restoredQueues') && name === source.name && (replaced?.endOffsets.length ?? 0) === 0;
 }

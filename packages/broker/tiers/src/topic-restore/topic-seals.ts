@@ -1,8 +1,9 @@
 /**
- * Keeps clients from writing a topic while the point that undoes its replacement is taken. Their records would be in neither topic.
+ * A *seal* keeps clients from writing to a topic that a restore is about to replace. It lasts while the backup point is taken that can undo
+ * the replacement. Records written after that point would be in neither the old topic nor the new one.
  *
  *   open ── request ──▶ sealed ── leaders are at rest, the point is complete ──▶ replaced
- *     ▲───────────────────┘ the requests have ended, or their broker has
+ *     ▲───────────────────┘ the requests have ended, or their broker is gone
  */
 import { randomHex, type TopicId } from '@ottla/base';
 import { isActive, type MetadataImage, type SealedEnds, type TopicSeal, type TopicState } from '@ottla/metadata-core';

@@ -1,4 +1,4 @@
-/** The point of the present that is taken before a topic is replaced. A restore from it undoes the replacement. */
+/** Takes a backup point just before a restore replaces a topic. A restore from that point undoes the replacement. */
 import type { TopicId } from '@ottla/base';
 import type { KeptPoint, SealedEnds } from '@ottla/metadata-core';
 import { peerBackupService } from '@ottla/rpc';
