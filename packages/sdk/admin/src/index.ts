@@ -52,14 +52,14 @@ export {
   type JobState,
   type JobStatus,
   jobWaitReasons,
-  type RunCheckpoint,
-  type RunWait,
-  runCheckpointKey,
   type ListableJobState,
   type ListedJobState,
   type ListJobsOptions,
   listableJobStates,
   listedJobStates,
+  type RunCheckpoint,
+  type RunWait,
+  runCheckpointKey,
 } from './queues/job-types.ts';
 export type * from './queues/queue-admin.ts';
 export type * from './queues/schedule-admin.ts';
