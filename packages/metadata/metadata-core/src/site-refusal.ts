@@ -1,6 +1,7 @@
 /**
- * Decides which commands a site refuses. A site is one of two paired clusters; `state/standby.ts` explains the terms. A standby must keep
- * the data of its primary, so it refuses changes of data, and accepts those of its own nodes.
+ * Decides which commands a site refuses. A site is one of two paired clusters: the primary, or the standby that copies it in recovery
+ * points (see `state/standby.ts`). A standby must stay a copy, so it refuses commands that change data, such as topics, ACLs and keys.
+ * It accepts those that run its own cluster, such as broker registrations and ISR changes.
  */
 import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
 import type { MetadataCommand } from './command.ts';
@@ -19,13 +20,16 @@ export function siteRefusal(image: MetadataImage, command: MetadataCommand): Pro
   return outcome(isPassing ? ErrorCode.LEADER_NOT_AVAILABLE : ErrorCode.POLICY_VIOLATION, message);
 }
 
-/** For a request that a standby can never serve. A site that opens within seconds lets its clients try again instead. */
+/** The final error for a request that a standby cannot serve. Undefined if the site is open, or may open within seconds. */
 export function standbyRefusal({ standby }: MetadataImage): ProtocolOutcome | undefined {
   const closed = whySiteIsClosed(standby);
   return closed?.isPassing === false ? outcome(ErrorCode.POLICY_VIOLATION, closed.message) : undefined;
 }
 
-/** For a client that knows both sites. It must avoid a drill too, which discards its writes. Undefined on a primary or an unpaired cluster. */
+/**
+ * Why a client that knows both sites should use the other one; undefined on a primary or an unpaired cluster. A site in a drill is open,
+ * but is no primary, because it discards its writes afterwards.
+ */
 export function whyNotPrimary({ standby }: MetadataImage): string | undefined {
   if (standby?.phase !== 'drill') return whySiteIsClosed(standby)?.message;
   const { clusterId, addresses } = standby.other;
@@ -33,9 +37,9 @@ export function whyNotPrimary({ standby }: MetadataImage): string | undefined {
 }
 
 /**
- * The id that both sites of a pair have in common, also after the pair has ended. A cluster id cannot serve for that, because an empty
- * replacement often gets that of the lost site. Empty for a new standby, which learns it with its first point. Undefined if the cluster
- * has never been paired.
+ * The id that both sites of a pair have in common, also after the pair has ended. A site's own cluster id cannot serve, because an empty
+ * cluster that replaces a lost site often gets the same id. Empty for a new standby, which learns the id with its first recovery point.
+ * Undefined if the cluster has never been paired.
  */
 export function pairIdOf({ cluster, standby }: MetadataImage): string | undefined {
   if (standby === undefined) return cluster.originClusterId;
@@ -44,8 +48,9 @@ export function pairIdOf({ cluster, standby }: MetadataImage): string | undefine
 }
 
 /**
- * Why the site closes its Kafka ports; undefined if it does not. After a change of roles, clients may still have its brokers in their
- * metadata, and an idle one may come back days later. Before the first change, the standby has had no clients, and its errors help more.
+ * Why the site closes its Kafka ports; undefined if it does not. After a change of roles, clients may still have the standby's brokers
+ * in their metadata, even days later. Before the first change, the standby has had no clients. It keeps the ports open, because an error
+ * message helps more than a refused connection.
  */
 export function whyKafkaIsClosed(image: MetadataImage): string | undefined {
   const { standby } = image;
@@ -55,12 +60,13 @@ export function whyKafkaIsClosed(image: MetadataImage): string | undefined {
 
 const topicDefaults = new Set([...topicConfigSynonyms.values()].flat().map(({ name }) => name));
 
-/** Whether a standby has the value of its primary. Each site has its own bucket and its own brokers. */
+/** Whether a standby copies this config from its primary. Configs of buckets and brokers are not copied, as each site has its own. */
 export function isFollowedConfig(resource: NamedResource, name: string): boolean {
   if (/remote\.|local\.retention\.|\.throttled\./.test(name)) return false;
   return resource.type !== ConfigResourceType.broker || (resource.name === '' && topicDefaults.has(name));
 }
 
+/** The message with which a paired site refuses the command; undefined if it accepts it. */
 function reasonAgainst(image: MetadataImage, site: StandbyState, command: MetadataCommand): string | undefined {
   if (command.kind === 'changeMirror')
     return 'A standby cannot follow mirrors, so a paired cluster has none; see "ottla standby unpair --help".';

@@ -11,17 +11,20 @@ import { aboutKey } from './encoding.ts';
 import type { KeyReader, ReadPage } from './key-reader.ts';
 import type { KeyReadOptions } from './types.ts';
 
-/** The progress of one `history` or `follow`. */
+/**
+ * The progress of one `history()` or `follow()` call. A *position* is the offset of one of the key's records. The cursor keeps the highest
+ * position that the application has, and the offset at which reading continues. That offset may be far ahead, past records of other keys.
+ */
 export class Cursor {
   readonly #reader: KeyReader;
   readonly #key: Uint8Array;
   readonly #skipsDeleted: boolean;
   readonly #onDeleted: ((logStartOffset: number) => unknown) | undefined;
-  /** The lowest offset that the reader still needs. Undefined: the start of the partition, wherever that is. */
-  #offset: number | undefined;
-  /** The highest position that the application has of the key. */
-  #position: number | undefined;
-  /** The topic's incarnation (life) to which `#offset` and `#position` belong. Undefined before the first page, unless it was given. */
+  /** The offset at which reading continues. Undefined: the start of the partition, wherever that is. */
+  #nextOffset: number | undefined;
+  /** The highest position that the application has received or passed in. A restore must not have removed that record. */
+  #highestPosition: number | undefined;
+  /** The topic's incarnation (life) to which the two fields above belong. Undefined before the first page, unless it was given. */
   #lifeId: string | undefined;
 
   /** `before` is the position from which a history is continued backwards. */
@@ -33,37 +36,37 @@ export class Cursor {
     this.#key = key;
     this.#skipsDeleted = flagOption('skipDeleted', skipDeleted);
     this.#onDeleted = onDeleted;
-    this.#offset = after === undefined || after === null ? undefined : integerArgument('after', after, 0) + 1;
+    this.#nextOffset = after === undefined || after === null ? undefined : integerArgument('after', after, 0) + 1;
     this.#lifeId = lifeId === undefined ? undefined : textArgument('lifeId', lifeId);
     // Without a `lifeId`, `before` may be an arbitrary bound, so it is not checked as the position of a record.
-    this.#position = (lifeId === undefined ? undefined : before) ?? after ?? undefined;
+    this.#highestPosition = (lifeId === undefined ? undefined : before) ?? after ?? undefined;
   }
 
   get hasPosition(): boolean {
-    return this.#position !== undefined;
+    return this.#highestPosition !== undefined;
   }
 
   /** Starts again from the beginning, because the key has appeared in another partition. */
   restart(): void {
-    this.#offset = undefined;
+    this.#nextOffset = undefined;
   }
 
   /**
-   * Where the next page begins. A follower that has record 5 of its key may wait at offset 90. After a restore to offset 50, it continues at
-   * 50. Throws a `StalePositionError` if the topic has lost a record that the application has.
+   * The offset at which the next page starts. For example, a `follow()` call has returned the record at position 5, and waits at offset 90.
+   * If the topic is restored to offset 50, the call continues at 50. If the restore removes position 5, this throws a `StalePositionError`.
    */
   startOffsetIn(life: TopicLife, partition: number): number {
     const lifeId = this.#lifeId;
-    if (this.#position !== undefined)
-      this.#reader.guard.check(life, { key: this.#key, partition, position: this.#position, lifeId });
-    if (lifeId !== undefined && this.#offset !== undefined)
-      this.#offset = Math.min(this.#offset, sharedEndOffset(life, lifeId, partition));
-    return this.#offset ?? 0;
+    if (this.#highestPosition !== undefined)
+      this.#reader.guard.check(life, { key: this.#key, partition, position: this.#highestPosition, lifeId });
+    if (lifeId !== undefined && this.#nextOffset !== undefined)
+      this.#nextOffset = Math.min(this.#nextOffset, sharedEndOffset(life, lifeId, partition));
+    return this.#nextOffset ?? 0;
   }
 
-  /** Checks whether retention has deleted records that the reader needs. Throws if it has an offset and does not skip them. */
+  /** Reports offsets that retention deleted before they were read. Throws, unless reading starts at the beginning or has `skipDeleted`. */
   async ensureStored(partition: number, { logStartOffset }: ReadPage): Promise<void> {
-    const offset = this.#offset;
+    const offset = this.#nextOffset;
     const topic = this.#reader.link.name;
     if ((offset ?? 0) >= logStartOffset) return;
     if (offset !== undefined && !this.#skipsDeleted)
@@ -75,18 +78,22 @@ export class Cursor {
     else if (!this.#skipsDeleted) this.#reader.warnOfDeleted(partition, logStartOffset);
   }
 
-  /** The application gets the records of this page. */
+  /** Notes the highest position of a page that the application is about to get. */
   deliver(partition: number, { records, life }: ReadPage): void {
     this.#lifeId = life.id;
     if (records.length === 0) return;
-    this.#position = Math.max(this.#position ?? 0, records[0]?.position ?? 0, records.at(-1)?.position ?? 0);
-    this.#reader.guard.returned(life, { key: this.#key, partition, position: this.#position });
+    this.#highestPosition = Math.max(
+      this.#highestPosition ?? 0,
+      records[0]?.position ?? 0,
+      records.at(-1)?.position ?? 0,
+    );
+    this.#reader.guard.returned(life, { key: this.#key, partition, position: this.#highestPosition });
   }
 
   /** Moves beyond a page that was read forwards. */
   async pass(partition: number, page: ReadPage): Promise<void> {
     await this.ensureStored(partition, page);
     const last = page.full ? page.records.at(-1) : undefined;
-    this.#offset = Math.max(this.#offset ?? 0, last === undefined ? page.endOffset : last.position + 1);
+    this.#nextOffset = Math.max(this.#nextOffset ?? 0, last === undefined ? page.endOffset : last.position + 1);
   }
 }

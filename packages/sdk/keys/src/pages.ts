@@ -49,7 +49,7 @@ export async function* historyPages(
 /** Yields pages until the signal aborts or the client closes. After the first page, a timeout is only logged, and the read is repeated. */
 export async function* followedPages(reader: KeyReader, key: Uint8Array, options: FollowOptions): AsyncGenerator<Page> {
   const { connection, name: topic } = reader.link;
-  const follower = new Follower(reader, key, options);
+  const call = new FollowCall(reader, key, options);
   const { signal } = options;
   reader.link.ensureOpen();
   for (let hasBegun = false; signal?.aborted !== true; hasBegun = true) {
@@ -58,7 +58,7 @@ export async function* followedPages(reader: KeyReader, key: Uint8Array, options
       forget = signal && whenAborted(connection.platform.timers, signal, () => resolve(undefined));
     });
     try {
-      const page = await Promise.race([follower.next(), stopped]);
+      const page = await Promise.race([call.next(), stopped]);
       if (page !== undefined) yield page;
     } catch (error) {
       if (connection.isClosed) return;
@@ -70,7 +70,8 @@ export async function* followedPages(reader: KeyReader, key: Uint8Array, options
   }
 }
 
-class Follower {
+/** The state of one `follow()` call: the key's partition, and the cursor in it. */
+class FollowCall {
   readonly #reader: KeyReader;
   readonly #key: Uint8Array;
   readonly #options: FollowOptions;
@@ -87,7 +88,7 @@ class Follower {
     this.#cursor = new Cursor(reader, key, options);
   }
 
-  /** The page may be empty. */
+  /** Reads the next page, which is empty if no record arrives in time. */
   async next(): Promise<Page> {
     const { requestTimeoutMs } = this.#reader.link.connection.settings;
     const isFirst = this.#partition === undefined;

@@ -9,21 +9,21 @@ export type KeyIndexPorts = Pick<
 >;
 
 /**
- * `outdated`: the log was truncated or closed meanwhile. `damaged`: a file of the index is, and will be built again. `unreadable`: the
- * records cannot be read. A later attempt can succeed in each case.
+ * A failed use of a key index. `outdated`: the log was truncated or closed meanwhile. `damaged`: a file of the index is corrupt, and will
+ * be rebuilt. `unreadable`: the log's records cannot be read. A later attempt can succeed in each case.
  */
 export class KeyIndexError extends OttlaError<'outdated' | 'damaged' | 'unreadable'> {}
 
-/** The memory and the open files of all indexes of a node. */
+/** The resources that all key indexes of a node share: open files, caches, and the budget for rows in memory. */
 export class KeyIndexShared {
   readonly ports: KeyIndexPorts;
   readonly filePool: FilePool;
   readonly recentReads: RecentReads = new RecentReads();
   readonly faults: Readonly<Record<'damaged' | 'failed', Count>>;
   readonly #indexCount: () => number;
-  /** Verified blocks, in the order of their last use. */
+  /** An LRU cache of blocks of index files whose checksums are verified. The least recently used one comes first. */
   readonly #blocks = new Map<number, DataView>();
-  #runIds = 0;
+  #lastRunId = 0;
 
   constructor(ports: KeyIndexPorts, indexCount: () => number) {
     this.ports = ports;
@@ -42,12 +42,13 @@ export class KeyIndexShared {
     return Math.min(KEY_TABLE_ROWS_MAX, Math.ceil(KEY_TABLES_ROWS_MAX / this.#indexCount()));
   }
 
-  /** Names a run in the cache. Its path cannot, because a rebuilt index uses the same paths again. */
+  /** A new id for a run (an immutable index file) in the block cache. Its path cannot serve, because a rebuilt index reuses paths. */
   nextRunId(): number {
-    this.#runIds += 1;
-    return this.#runIds;
+    this.#lastRunId += 1;
+    return this.#lastRunId;
   }
 
+  /** The cached block, which becomes the most recently used one; undefined if it is not cached. */
   cached(id: number): DataView | undefined {
     const block = this.#blocks.get(id);
     if (block !== undefined) this.remember(id, block);

@@ -26,6 +26,7 @@ export interface QuorumContext {
 
 /** The quorum and the brokers. */
 export interface ClusterHealth {
+  /** The quorum as the node that got the request sees it. It is available also without a leader. */
   readonly requested: LocalQuorum;
   /** The quorum as its leader describes it, or the error if no leader could be reached. */
   readonly quorum: Submitted<QuorumDescription>;

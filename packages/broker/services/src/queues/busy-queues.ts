@@ -49,7 +49,7 @@ export class BusyQueues {
     const host = this.#host;
     this.#timerDueMs = Infinity;
     const shares = await listShares(host);
-    // The last leader may still have written after this list, so the check is repeated.
+    // A number is an error code. A successful check is repeated too, because the last leader may have written after this list was made.
     this.#scheduleCheck(typeof shares === 'number' ? queueResumeMs : host.retentionCheckIntervalMs);
     if (typeof shares === 'number' || this.#isClosed) return;
     for (const { groupId, topicId, busyPartitions } of shares)

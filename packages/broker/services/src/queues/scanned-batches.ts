@@ -9,7 +9,7 @@ interface Kept {
   readonly untilMs: number;
 }
 
-/** What all queues of a node keep. */
+/** The size of the scanned batches that all queues of a node keep in memory. */
 export interface ScannedMemory {
   bytes: number;
 }
@@ -44,7 +44,7 @@ export class ScannedBatches {
     this.#kept.push({ startOffset, read, untilMs: this.#clock.monotonicMs() + ms });
   }
 
-  /** As the log's, but the result may also have batches before the offset, and beyond the size. */
+  /** Reads from the kept batches, or else from the log. Kept batches may start before the requested offset, and exceed the size. */
   read(request: ReadRequest): ReadOutcome | Promise<ReadOutcome> {
     this.#dropWhile(({ read }) => read.nextOffset <= request.startOffset);
     const [first] = this.#kept;

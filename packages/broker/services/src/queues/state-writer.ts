@@ -70,7 +70,7 @@ export class StateWriter {
     this.#nextWait = undefined;
   }
 
-  /** Only a write shows that the coordinator has memory again. */
+  /** True if there are changes, or if the coordinator's store is full: only a write shows that it has memory again. */
   get #needsWrite(): boolean {
     const { isDirty, isStoreFull, isFull } = this.#queue.core;
     return isDirty || (isStoreFull && isFull);

@@ -16,7 +16,10 @@ import { commonEnd, mostComplete } from './most-complete.ts';
 
 type Brokers = MetadataImage['brokers'];
 
-/** Whom a comparison still waits for. `all`: see above. `lastComplete`: the time is over. `active`: the topic allows unclean elections. */
+/**
+ * Whose reports a comparison needs. `all`: those of `awaitedReplicas`. `lastComplete`: the timeout has passed, so that of one last complete
+ * replica. `active`: those of the active brokers, if the topic allows unclean elections. `nobody`: an unclean election was requested.
+ */
 export type ComparisonWait = 'all' | 'lastComplete' | 'active' | 'nobody';
 
 export interface ComparisonResult {

@@ -87,7 +87,7 @@ export class ElectionRules {
     return [...this.#image.brokers.keys()].every(allows);
   }
 
-  /** Below the level, a broker may be of a version that registers no settings. It probably has those of this node. */
+  /** A broker's settings. Before the `logComparisons` feature level it may register none, so those of this node are assumed. */
   #settingsOf(brokerId: BrokerId): NodeDefaults {
     const own = registeredSettings(this.#image, brokerId);
     if (hasCapability(this.#image, 'logComparisons')) return own;

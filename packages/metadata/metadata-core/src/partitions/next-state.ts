@@ -1,6 +1,9 @@
 /**
  * The next state of a partition after a change of its brokers, ISR or replicas. All changes of existing partitions are
  * computed here: the end of a reassignment, the eligible leaders (KIP-966), the leader and the epochs.
+ *
+ * A normal election takes a member of the ISR or an eligible leader, and compares no logs. Logs are compared only if such a replica may
+ * itself have lost records, for example in a restart, and no other can safely lead. `state.comparison` is then set (see `comparison.ts`).
  */
 import type { BrokerId } from '@ottla/base';
 import type { MetadataImage } from '../image.ts';
@@ -35,13 +38,13 @@ export interface PartitionChangeWanted {
   readonly election?: Election;
   /** The replica that should lead, if it is in the ISR and in service. A leader that could continue hands over to it first. */
   readonly successor?: BrokerId | undefined;
-  /** See `ChangePartition.isHandedOver`. */
+  /** The leader confirms that the whole ISR has all acknowledged records, also those with acks=1. So it may be replaced now. */
   readonly isHandedOver?: boolean | undefined;
   /** The leader has proposed this change, so its process runs. */
   readonly isFromLeader?: boolean;
   /** Replicas that may have lost acknowledged records. They do not become or remain eligible leaders. */
   readonly lost?: readonly BrokerId[];
-  /** Begins or continues a comparison of logs. */
+  /** Starts a comparison of logs, or updates its reports. The partition has no leader until the comparison ends. */
   readonly comparison?: LogComparison;
   /** The timed wait of the comparison has ended. */
   readonly isWaitOver?: boolean;
@@ -67,8 +70,12 @@ export interface PartitionRules {
 }
 
 /**
- * Returns the same object if nothing changes. A leader that could continue is replaced only with `isHandedOver`, because it may have
- * acknowledged records with acks=1 that its successor lacks. Until then a complete move stays open, and an election is only noted.
+ * Applies the requested change, ends a complete move (reassignment), elects the leader and raises the epochs. Returns the same object if
+ * nothing changes.
+ *
+ * A leader that could continue may have acknowledged records with acks=1 that its followers lack. So it is replaced only after it has let
+ * them catch up, and reports `isHandedOver`. Until then, a move that removes it stays open, and a requested election is only stored, as
+ * `electsPreferred` or `successor`.
  */
 export function nextState(state: PartitionState, wanted: PartitionChangeWanted, rules: PartitionRules): PartitionState {
   const reassignment = wanted.reassignment === undefined ? state.reassignment : (wanted.reassignment ?? undefined);
@@ -89,13 +96,17 @@ export function nextState(state: PartitionState, wanted: PartitionChangeWanted, 
   const election = wanted.election ?? (wantsPreferred ? 'preferred' : 'online');
   // A preferred election or a new list of replicas cancels the hand-over to a successor.
   const isOverruled = wantsPreferred || wanted.replicas !== undefined || reassignment !== undefined;
-  const chosen = wanted.successor ?? (isOverruled ? undefined : state.successor);
-  const successor = chosen !== undefined && chosen !== state.leader && canLead(chosen) ? chosen : undefined;
-  const favourite = keepsLeader ? leader : (successor ?? leader);
+  const requestedSuccessor = wanted.successor ?? (isOverruled ? undefined : state.successor);
+  const successor =
+    requestedSuccessor !== undefined && requestedSuccessor !== state.leader && canLead(requestedSuccessor)
+      ? requestedSuccessor
+      : undefined;
+  // The election tries the successor first, unless the leader has yet to hand over.
+  const firstCandidate = keepsLeader ? leader : (successor ?? leader);
   const elected =
     comparison !== undefined
       ? electByLogs({ ...state, comparison }, { ...placement, eligibleLeaders }, waitOf(wanted, rules), rules)
-      : elect({ ...placement, eligibleLeaders, leader: favourite }, keepsLeader ? 'online' : election, rules);
+      : elect({ ...placement, eligibleLeaders, leader: firstCandidate }, keepsLeader ? 'online' : election, rules);
   const [preferred = noBroker] = placement.replicas;
   const electsPreferred = keepsLeader && wantsPreferred && preferred !== state.leader && canLead(preferred);
   const recovering = elected.isUnclean || (wanted.recovering ?? state.recovering);
@@ -123,8 +134,11 @@ interface Leadership extends Pick<PartitionChangeWanted, 'isFromLeader'> {
 }
 
 /**
- * Ends a complete move, unless a replica that it removes may have the last copy. That is so while logs are compared. With `flush.policy=os`,
- * all that remain may have lost power and not be fenced yet. So one of them must lead, and show by a proposal that it runs.
+ * Ends a complete move, unless a replica that it removes may have the last copy of a record. The move stays open in three cases:
+ * - Logs are being compared, and a replica that the move removes may turn out to have the most complete one.
+ * - The move removes the leader, which has not handed over yet.
+ * - With `flush.policy=os`, all remaining ISR members may have lost power without being fenced yet. One of them must first lead, and show
+ *   by a proposal that it runs.
  */
 function afterMove(
   placement: Placement,
@@ -175,12 +189,17 @@ interface Elected {
   readonly comparison?: LogComparison | undefined;
 }
 
+/**
+ * Which reports a comparison needs before it elects. `nobody`: none, because an unclean election was requested. `lastComplete`: the timeout
+ * has passed, so one from the last ISR or the eligible leaders is enough. `active`: those of the active brokers. `all`: all awaited ones.
+ */
 function waitOf({ election, isWaitOver }: PartitionChangeWanted, { allowsUnclean }: PartitionRules): ComparisonWait {
   if (election === 'unclean') return 'nobody';
   if (isWaitOver === true) return 'lastComplete';
   return allowsUnclean() ? 'active' : 'all';
 }
 
+/** Elects the replica with the most complete log, or nobody while reports are missing. A forced election may take any active replica. */
 function electByLogs(
   state: PartitionState,
   placement: Placement & Pick<Candidates, 'eligibleLeaders'>,
@@ -198,6 +217,7 @@ function electByLogs(
   return { leader, isr: [leader], eligibleLeaders: others, isUnclean: false };
 }
 
+/** Elects a replica with all committed records, if possible one that is not silent. Only an unclean election falls back to others. */
 function elect(candidates: Candidates, election: Election, { isActive, isSilent }: PartitionRules): Elected {
   const { replicas, isr, eligibleLeaders } = candidates;
   const complete =
@@ -277,6 +297,7 @@ function withHistory(before: PartitionState, next: PartitionState, isUnclean: bo
     ({ brokerId }) => next.replicas.includes(brokerId) && !complete.includes(brokerId),
   );
   const uncleanEpoch = isUnclean ? next.leaderEpoch : before.uncleanEpoch;
+  // These replicas were away when a paired site truncated its logs. One that is complete again has truncated too, and leaves the list.
   const uncutReplicas = (before.uncutReplicas ?? none).filter(
     (id) => next.replicas.includes(id) && !complete.includes(id),
   );

@@ -8,7 +8,7 @@ import type { MetadataImage } from '../image.ts';
 export const safeReplicas = 3;
 const safeInSync = 2;
 
-/** Undefined if the topic has too few replicas, or somebody has chosen a value. */
+/** The config entry to store with the topic. Undefined if the topic has too few replicas, or somebody has chosen a value. */
 export function safeMinimum(
   image: MetadataImage,
   node: NodeDefaults,

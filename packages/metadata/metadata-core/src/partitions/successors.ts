@@ -1,13 +1,14 @@
 /**
- * Chooses which in-sync replicas take over from leaders that are out of service. In the order of the replicas, one neighbour of a failed
- * broker could inherit all its partitions. The choice is only a wish: `nextState` decides whether a replica may lead.
+ * Chooses which in-sync replicas take over from leaders that are out of service, so that the brokers lead similar numbers of partitions.
+ * If the next replica in each list took over, one broker could inherit all partitions of a failed one. The choice is only a proposal:
+ * `nextState` decides whether a replica may lead.
  */
 import type { BrokerId } from '@ottla/base';
 import type { MetadataImage } from '../image.ts';
 import type { TopicState } from '../state/topic.ts';
 import { candidatesOf, expectedLeader, type LeaderChoice, LeaderCounts, levelLeaders } from './leader-loads.ts';
 
-/** Undefined if the partition needs no new leader, or if there is nothing to choose. */
+/** The chosen leader of a partition. Undefined if it needs no new leader, or if there is nothing to choose. */
 export type SuccessorOf = (topic: string, index: number) => BrokerId | undefined;
 
 /** Evens out each topic first, because topics differ in their load, and then the totals. Leaders in service keep their partitions. */
@@ -20,7 +21,7 @@ export function chooseSuccessors(image: MetadataImage, inService: ReadonlySet<Br
   }
   const topics = [...byTopic.values()].map((open) => [...open.values()]);
   for (const choices of topics) spreadTopic(choices, totals);
-  // Totals that stay uneven are left to the balance of leaders. It can move any partition, so it rarely has to make a topic uneven.
+  // Even out the totals only as far as the topics stay even. Leader balancing does the rest later, and can choose among all partitions.
   levelLeaders(topics.flat(), totals, { limit: totals.limitFor(inService.size), sparesTopics: true });
   return (topic, index) => byTopic.get(topic)?.get(index)?.leader;
 }

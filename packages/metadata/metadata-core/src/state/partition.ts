@@ -39,7 +39,7 @@ export interface PartitionState {
   readonly formerMembers?: readonly { readonly brokerId: BrokerId; readonly leaderEpoch: number }[];
   /** The leader epoch that the last unclean election began. Logs that end before it may have committed records that the leader lacks. */
   readonly uncleanEpoch?: number;
-  /** The replicas that were away when a paired site cut its logs back. They may have discarded records until they join the ISR. */
+  /** The replicas that were away when a paired site cut its logs back. Until they join the ISR, they may still hold the cut records. */
   readonly uncutReplicas?: readonly BrokerId[];
 }
 

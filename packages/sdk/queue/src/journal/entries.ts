@@ -33,7 +33,7 @@ interface CallEntry {
   readonly name: string;
   readonly kind: CallKind;
   readonly startedMs: number;
-  /** The attempts of a step that count. */
+  /** How many of its allowed attempts the step has used. An interrupted attempt is normally not among them; see `Begun.running`. */
   readonly attempts?: number | undefined;
   readonly error?: StoredError | undefined;
 }
@@ -44,7 +44,10 @@ export interface Begun extends CallEntry {
   readonly untilMs?: number | undefined;
   readonly signals?: readonly string[] | undefined;
   readonly children?: AddedJobs | undefined;
-  /** The number of the attempt that runs. If `attempts` includes it, it counts also if it is interrupted. */
+  /**
+   * The number of the running attempt. Normally it is `attempts + 1`, and the attempt is repeated after a crash. If it equals `attempts`,
+   * the attempt was counted before its start, and a crash makes it a failed attempt.
+   */
   readonly running?: number | undefined;
 }
 
@@ -83,15 +86,15 @@ export interface Parked {
   readonly base?: number | undefined;
 }
 
-/** The job has died. A redrive tries these failed calls again. */
+/** The job has failed for good. The worker writes this before it tells the queue. A redrive tries the failed calls in `names` again. */
 export interface Reset {
   readonly type: 'reset';
   readonly names: readonly string[];
-  /** The failure with which the job is about to die. */
+  /** The job's final failure. If the worker is killed before it tells the queue, the next worker reports this failure instead. */
   readonly death?: { readonly attempt: number; readonly reason: string } | undefined;
 }
 
-/** `cancel` with `cleanUp`: the handler gets an error, and may run more steps. */
+/** The job was cancelled with `cleanUp`: the handler gets an error, and may run more steps. It is stamped with `fenceVersion`. */
 export interface Cancel {
   readonly type: 'cancel';
   readonly atMs: number;
@@ -102,7 +105,7 @@ interface Stopped {
   readonly type: 'stopped';
 }
 
-/** It has `fenceVersion`, and so has `Cancel`. */
+/** Keeps workers of 0.10.0 away from the job. It is stamped with `fenceVersion`, and precedes an entry that they would misread. */
 interface Fence {
   readonly type: 'fence';
 }
@@ -115,9 +118,9 @@ interface Returned {
 export type NewEntry = Begun | Done | Parked | Reset | Cancel | Stopped | Fence | Returned;
 
 export interface EntryStamp {
-  /** That of the worker. */
+  /** The `version` option of the worker that wrote the entry, or `fenceVersion`. A worker postpones a job with a higher version. */
   readonly version: number;
-  /** Missing in the entries of 0.10.0. */
+  /** The `entryFormat` of the writer. Missing in the entries of 0.10.0. */
   readonly format?: number | undefined;
   /** The job has begun to close its inbox. Each later entry repeats this, because a sender reads only the last one. */
   readonly closed?: true | undefined;
@@ -126,7 +129,7 @@ export interface EntryStamp {
 export type Entry = NewEntry & EntryStamp;
 
 export const entryFormat = 2;
-/** Higher than any that a worker can have, so one of 0.10.0 leaves the job alone. */
+/** A `version` above that of any worker, so workers of 0.10.0 postpone the job. Later workers recognize this value, and run the job. */
 export const fenceVersion = 1e99;
 /** Signals after this message of the inbox are not accepted. */
 export const closedSubject = 'closed';
@@ -138,9 +141,12 @@ export interface Message {
   readonly subject: string;
   readonly value?: unknown;
   readonly lost?: readonly LostPart[] | undefined;
-  /** Set for a child that has failed. Beside `lost`, it is only for a parent on 0.10.0, which would read null for the lost parts. */
+  /**
+   * Why the child has failed. If `lost` is set too, the child has succeeded, but a part of its result could not be stored. The error is
+   * then meant only for a parent on 0.10.0, which does not know `lost` and would read null for that part.
+   */
   readonly error?: string | undefined;
-  /** Without it, the time of the record applies. */
+  /** When the message was sent. Default: the timestamp of its record. */
   readonly sentMs?: number | undefined;
   readonly id?: string | undefined;
 }
