@@ -117,7 +117,7 @@ test('a handler that sees its worker close hands its job to the next deployment,
   const pages: number[] = [];
   const handler = async (job: Job<string>): Promise<void> => {
     for (let page = Number(job.checkpoint ?? 0); page < 20; page += 1) {
-      if (job.isWorkerClosing === true) throw new RetryLaterError(0);
+      if (job.isWorkerClosing) throw new RetryLaterError(0);
       await sleep(1_000);
       pages.push(page);
       await job.saveCheckpoint(page + 1);
