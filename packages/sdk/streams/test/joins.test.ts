@@ -192,3 +192,19 @@ test('an outer join of tables rejects a foreign key instead of joining by the pr
 
   expect(() => outerJoin(topology.table('customers'), String, { name: 'a', foreignKey: String })).toThrow(/leftJoin/);
 });
+
+test('a row behind one call does not overtake an earlier record behind two', async () => {
+  const topology = new Topology();
+  const called = (topic: string) => topology.stream(topic).mapAsync(async (value) => value);
+  called('orders')
+    .mapAsync(async (item) => item)
+    .leftJoin(called('prices').toTable('checked'), (item, price) => `${item}:${String(price)}`)
+    .to('out');
+  const driver = new TestDriver(topology);
+
+  driver.write('orders', { key: 'a', value: 'x', timestamp: 10 });
+  driver.write('prices', { key: 'a', value: '2', timestamp: 20 });
+  await driver.settle();
+
+  expect(textsOf(driver)).toEqual(['a=x:null']);
+});

@@ -167,7 +167,25 @@ function overtakingOf(nodes: readonly Node[], sources: readonly Source[]): Sourc
         one.stores.some((spec) => node.stores.includes(spec)) ||
         (one === node && one.sink?.isInternal === true),
     );
-  return sources.filter(({ node }) => reachedFrom([node], atOnce).some(isAffected));
+  const hasFewerCalls = nodes.filter(({ reads }) => reads.length > 0).flatMap((join) => withFewerCalls(join, sources));
+  return sources.filter(
+    (source) => hasFewerCalls.includes(source) || reachedFrom([source.node], atOnce).some(isAffected),
+  );
+}
+
+/** A second call of a record joins the end of the queue. A later row that needs only one call would reach the join before it. */
+function withFewerCalls(join: Node, sources: readonly Source[]): Source[] {
+  const countsOf = ({ node }: Source): number[] => {
+    const counts: number[] = [];
+    for (let first = [node], count = 0; first.length > 0; count += 1) {
+      const level = reachedFrom(first, atOnce);
+      if (level.some((one) => one === join || join.reads.includes(one))) counts.push(count);
+      first = level.filter(({ isAsync }) => isAsync === true).flatMap(childrenOf);
+    }
+    return counts;
+  };
+  const most = Math.max(...sources.flatMap(countsOf));
+  return sources.filter((source) => countsOf(source).some((count) => count < most));
 }
 
 /**
