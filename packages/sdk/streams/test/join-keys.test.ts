@@ -73,7 +73,10 @@ test.each(
       (id: number) => driver.write('orders', { key: `o${id}`, value: String(id) }),
     ];
     for (const write of first === 'orders' ? writes.toReversed() : writes) for (const id of ids.slice(0, 10)) write(id);
-    return driver.read('out').length;
+    const pairs = driver.read('out').length;
+    // An empty table shows nothing of its keys, so only this order can fail if the orders come first.
+    writes[1]?.(10);
+    return pairs;
   };
 
   expect(() => pairsWith(keyOf)).toThrow(remedy);
@@ -115,3 +118,50 @@ test("a topic of librdkafka's partitioner fails beside one of Java's, but not af
     60, 60,
   ]);
 });
+
+test('a row does not fail for the foreign keys that were subscribed before it', () => {
+  const rows = topicWith('rows', serdes.json);
+  const topology = new Topology();
+  topology
+    .table('orders')
+    .join(topology.table(rows), pair, { name: 'pairs', foreignKey: (text) => JSON.parse(text) as object })
+    .toStream()
+    .to('out');
+  const driver = new TestDriver(topology);
+
+  driver.write('orders', { key: 'o1', value: '"none"' });
+  driver.write(rows, { key: 1, value: 'x' });
+  driver.write('orders', { key: 'o2', value: '1' });
+
+  expect(driver.read('out')).toMatchObject([{ key: 'o2', value: 'pair' }]);
+});
+
+test('a key with an optional field may come before its partner', () => {
+  const topics = [topicWith('a', serdes.json), topicWith('b', serdes.json)] as const;
+  const topology = new Topology();
+  topology.table(topics[0]).join(topology.table(topics[1]), pair).toStream().to('out');
+  const driver = new TestDriver(topology);
+
+  for (const key of [{ id: 1 }, { id: 1, variant: 'red' }])
+    for (const topic of topics) driver.write(topic, { key, value: 'x' });
+
+  expect(driver.read('out')).toHaveLength(2);
+  expect(() => driver.write(topics[0], { key: { code: 1 }, value: 'x' })).toThrow('same type and fields');
+});
+
+test.each(['before', 'after'])(
+  'rows that were written again with the right partitioner %s a restart are joined',
+  (when) => {
+    const topology = new Topology();
+    topology.stream('orders').join(topology.table('rows'), pair).to('out');
+    const driver = new TestDriver(topology, { partitions: 3, logger: silentLogger });
+
+    for (const id of ids) driver.write('rows', { key: `k${id}`, value: 'x', partition: crc32(`k${id}`) % 3 });
+    if (when === 'after') driver.restart();
+    for (const id of ids) driver.write('rows', { key: `k${id}`, value: 'x' });
+    if (when === 'before') driver.restart();
+    for (const id of ids) driver.write('orders', { key: `k${id}`, value: 'x' });
+
+    expect(driver.read('out')).toHaveLength(60);
+  },
+);

@@ -1,7 +1,9 @@
 /** A join with a table gives the results of one process that reads its inputs by time. The drawn joins cover the combinations. */
+import { queryObjects } from 'node:v8';
 import { expect, test } from 'vitest';
 import { type Stream, TestDriver, Topology } from '../src/index.ts';
 import { heldRecordBytes, heldRecordsMax } from '../src/limits.ts';
+import { SortBuffer } from '../src/order/sort-buffer.ts';
 import { Simulation } from './simulation.ts';
 import { textsOf } from './texts.ts';
 
@@ -348,4 +350,84 @@ test('an old record finds a version that has expired without a later record of i
   driver.write('orders', { key: 'tea', value: 'x', timestamp: 50 });
 
   expect(textsOf(driver)).toEqual(['tea=x+3']);
+});
+
+test('the topic for the records of a join changes no number of tasks, so stored state still fits', () => {
+  const topology = new Topology();
+  const orders = topology.stream('orders');
+  const counts = (stream: Texts, name: string) => stream.groupBy((_key, value) => value).count(name);
+  orders.join(counts(orders, 'ordered').join(counts(topology.stream('prices'), 'priced'), pair), pair).to('out');
+
+  const { runners } = new Simulation(topology, new Map(Object.entries({ orders: 2, prices: 4 })));
+
+  expect(runners.filter(({ stage }) => stage.stores.length > 0)).toHaveLength(2);
+});
+
+test('a sort buffer releases the records from a fast clock while earlier ones keep coming', () => {
+  class Payload {
+    readonly bytes: Uint8Array = new Uint8Array(1);
+  }
+  const buffer = new SortBuffer<Payload>();
+  let offset = 0;
+  const add = (timeMs: number): void => {
+    buffer.add(new Payload(), offset, { timeMs, writer: 0, sequence: offset }, 1);
+    offset += 1;
+    buffer.received(offset);
+  };
+
+  add(0);
+  for (let timeMs = 1; timeMs <= 1_000; timeMs += 1) {
+    add(300_000 + timeMs);
+    add(timeMs);
+    buffer.take(buffer.first!);
+    buffer.take(buffer.oldest!);
+  }
+
+  expect(queryObjects(Payload, { format: 'count' })).toBeLessThan(10);
+  expect([buffer.size, buffer.first?.timeMs]).toEqual([1, 1_000]);
+});
+
+test('a record that is older than the versions of a table meets the current row, also after a restart', () => {
+  const topology = new Topology();
+  const prices = topology.table('prices');
+  topology
+    .stream('orders')
+    .leftJoin(prices, (_order, price) => String(price))
+    .selectKey(() => 'tea')
+    .leftJoin(prices, pair)
+    .to('out');
+  const simulation = simulated(topology, [
+    ['prices', 'tea', '1', 10],
+    ['prices', 'tea', '2', 20],
+    ['orders', 'tea', 'tea', 30],
+  ]);
+  for (let round = 0; round < 3; round += 1) simulation.drain();
+
+  append(simulation, [['orders', 'tea', 'tea', 15]]);
+  simulation.drain();
+  for (const runner of simulation.runners) simulation.crash(runner);
+  append(simulation, [['orders', 'tea', 'tea', 15]]);
+
+  expect(resultsOf(simulation)).toEqual(['2+2@30', '2+2@15', '2+2@15']);
+});
+
+test('a record finds its version among thousands of one key', () => {
+  const topology = new Topology();
+  topology
+    .stream('orders')
+    .join(topology.table('prices', { historyMs: 100_000 }), (_order, price) => price)
+    .to('out');
+  const times = Array.from({ length: 4_000 }, (_, index) => 3 * index);
+  const simulation = simulated(
+    topology,
+    times.map((timestamp): Row => ['prices', 'tea', String(timestamp), timestamp]),
+  );
+  simulation.drain();
+
+  append(
+    simulation,
+    times.map((timestamp, index): Row => ['orders', 'tea', 'x', timestamp + (index % 3)]),
+  );
+
+  expect(resultsOf(simulation)).toEqual(times.map((timeMs, index) => `${timeMs}@${timeMs + (index % 3)}`));
 });

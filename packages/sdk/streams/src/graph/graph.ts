@@ -34,6 +34,8 @@ export interface TopicRef {
   /** The wanted number, for an internal topic. */
   readonly partitions?: number | undefined;
   readonly dropsNullKeys?: boolean;
+  /** Whether it only delays records for a join. The stages that write and read it get their number of tasks as if they were one. */
+  readonly isDetour?: boolean;
   /** Whether its reader only needs to know if a record has a value, as a count does. */
   readonly isOnlyCounted?: boolean;
   /** Whether its writers choose the partition, regardless of the key. */

@@ -107,11 +107,16 @@ export class Plan {
         );
       return Math.max(0, ...fixed.map(({ count }) => count));
     });
+    const groups = this.stages.map((stage) =>
+      reachedFrom([stage], (one) => this.stages.filter((other) => hasDetour(one, other) || hasDetour(other, one))),
+    );
+    const highest = (stages: readonly Stage[]): number => Math.max(0, ...stages.map(({ index }) => counts[index] ?? 0));
+    for (const [index, group] of groups.entries()) counts[index] ||= highest(group);
     // Stages are in the order of their first nodes, and a stage without a fixed number has a writer before it.
-    for (const { index, sources } of this.stages) {
-      const writes = ({ nodes }: Stage): boolean =>
-        nodes.some(({ sink }) => sources.some(({ topic }) => topic === sink));
-      counts[index] ||= Math.max(1, ...this.stages.filter(writes).map((writer) => counts[writer.index] ?? 0));
+    for (const group of groups) {
+      const writers = this.stages.filter((writer) => group.some((reader) => topicsBetween(writer, reader).length > 0));
+      const count = Math.max(1, highest(writers));
+      for (const { index } of group) counts[index] ||= count;
     }
     return counts;
   }
@@ -123,6 +128,14 @@ export class Plan {
         if (topic.isInternal && this.topicOf(topic) === name) return topic.partitions ?? taskCounts[index];
     return undefined;
   }
+}
+
+function topicsBetween(writer: Stage, reader: Stage): TopicRef[] {
+  return reader.sources.map(({ topic }) => topic).filter((topic) => writer.nodes.some(({ sink }) => sink === topic));
+}
+
+function hasDetour(writer: Stage, reader: Stage): boolean {
+  return topicsBetween(writer, reader).some(({ isDetour }) => isDetour === true);
 }
 
 function stagesOf({ nodes, sources }: Graph): Stage[] {

@@ -32,6 +32,10 @@ export class History {
     this.#settings = settings;
     this.#rows = task.store(settings.table);
     this.#versions = task.store(settings.versions);
+    if (settings.historyMs !== undefined) return;
+    // The time of the store then only follows `#passedMs`, so that a successor knows which versions were deleted.
+    this.#versions.limit = { timeMs: -1 };
+    this.#passedMs = this.#versions.timeMs;
   }
 
   /** The version that was valid at a time. */
@@ -45,7 +49,7 @@ export class History {
     // Without `historyMs`, a record that is out of order meets the current row, as in any other join.
     const isBeforeHistory = row !== undefined && row.timestamp > recordTimeMs;
     if (isBeforeHistory || atMs < this.#keptFromMs) return historyMs === undefined ? row : undefined;
-    const version = this.#versionsOf(packedKey, -1, atMs + 1).at(-1);
+    const version = this.#lastVersion(packedKey, atMs + 1);
     const [stored = null] = (version?.value ?? []) as unknown[];
     if (version === undefined || stored === null) return undefined;
     return {
@@ -69,7 +73,7 @@ export class History {
         const next =
           row !== undefined && row.timestamp <= timestamp
             ? undefined
-            : (this.#versionsOf(packedKey, timestamp + 1, Infinity)[0] ?? row);
+            : (this.#firstVersion(packedKey, timestamp + 1, Infinity) ?? row);
         // A row far ahead of the clock would otherwise reject all updates until then.
         if (next !== undefined && next.timestamp <= this.#task.horizonMs) {
           this.add(key, { value, timestamp }, next.timestamp);
@@ -95,6 +99,7 @@ export class History {
   expire(): void {
     const { recordTimeMs } = this.#versions;
     this.#passedMs = Math.max(this.#passedMs, Math.min(this.#task.pendingMs, recordTimeMs));
+    if (this.#settings.historyMs === undefined) this.#versions.advance(this.#passedMs);
     this.#versions.takeDue((name) => this.#versions.delete(name.slice(1)), this.#keptFromMs);
   }
 
@@ -106,9 +111,24 @@ export class History {
     );
   }
 
-  #versionsOf(packedKey: string, fromMs: number, toMs: number): Timed[] {
+  /** A store only scans forwards, and a busy key has many versions, so this bisects the time before `toMs`. */
+  #lastVersion(packedKey: string, toMs: number): Timed | undefined {
+    let last = this.#firstVersion(packedKey, -1, toMs);
+    for (let endMs = toMs; last !== undefined; ) {
+      const next = this.#firstVersion(packedKey, last.timestamp + 1, endMs);
+      if (next === undefined) break;
+      const middleMs = Math.ceil((next.timestamp + endMs) / 2);
+      const later = this.#firstVersion(packedKey, middleMs, endMs);
+      if (later === undefined) endMs = middleMs;
+      last = later ?? next;
+    }
+    return last;
+  }
+
+  #firstVersion(packedKey: string, fromMs: number, toMs: number): Timed | undefined {
     const prefix = prefixOf(packedKey);
-    return this.#versions.list(prefix + timeId(fromMs), prefix + timeId(toMs));
+    const [first] = this.#versions.scan(prefix + timeId(fromMs), prefix + timeId(toMs));
+    return first;
   }
 }
 

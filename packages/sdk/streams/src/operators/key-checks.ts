@@ -74,12 +74,12 @@ export function missCheck(codec: Codec, list: KeyLister, join: string): (key: un
       ? 'JSON keys are compared by their bytes, so give the fields of both the same order'
       : 'give both the same type and fields';
     throw new TypeError(
-      `the key ${shownKey(key)} can never match in ${join}, whose other side has keys such as ${shownKey(other)}; ${remedy}. If such keys have been processed, reset the application`,
+      `the key ${shownKey(key)} finds no partner in ${join}, whose other side only has keys of another kind, such as ${shownKey(other)}; ${remedy}. If such keys have been processed, reset the application`,
     );
   };
 }
 
-/** Whether two keys have the same type, and objects the same fields. Null may stand for any type. */
+/** Whether two keys have the same type, and objects the same fields, apart from optional ones of one of them. Null may stand for any type. */
 function isAlike(one: unknown, other: unknown, isOrdered: boolean): boolean {
   if (one === null || other === null) return true;
   if (typeof one !== 'object' || typeof other !== 'object') return typeof one === typeof other;
@@ -91,9 +91,10 @@ function isAlike(one: unknown, other: unknown, isOrdered: boolean): boolean {
   const isMemberAlike = (name: string): boolean =>
     isAlike(Reflect.get(one, name) ?? null, Reflect.get(other, name) ?? null, isOrdered);
   if (kind === 'array') return names.every(isMemberAlike);
-  const isAt = (name: string, index: number): boolean =>
-    isOrdered ? otherNames[index] === name : otherNames.includes(name);
-  return names.length === otherNames.length && names.every((name, index) => isAt(name, index) && isMemberAlike(name));
+  const shared = names.filter((name) => otherNames.includes(name));
+  if (shared.length < Math.min(names.length, otherNames.length)) return false;
+  const hasOrder = otherNames.filter((name) => shared.includes(name)).every((name, index) => shared[index] === name);
+  return (hasOrder || !isOrdered) && shared.every(isMemberAlike);
 }
 
 function kindOf(key: object): 'array' | 'bytes' | 'date' | 'object' {

@@ -23,7 +23,9 @@ export function joinTable(stream: Flow, table: Changes, joining: Joining): Flow 
     );
   const keyed = keyedBy(stream, table.key, name);
   const input =
-    acceptsRace || !feedsThroughTopic(keyed, table) ? keyed : repartition(keyed, { name: freeNameOf(stream, name) });
+    acceptsRace || !feedsThroughTopic(keyed, table)
+      ? keyed
+      : repartition(keyed, { name: freeNameOf(stream, name), isDetour: true });
   graph.joins.push({
     kind: graceMs > 0 ? 'other' : 'lookup',
     name,

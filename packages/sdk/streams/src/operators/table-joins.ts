@@ -1,10 +1,10 @@
 /** Joins of two tables: by their keys, and by a foreign key. */
 import { anyValue, partitionsAlike } from '../encoding/codec.ts';
-import { entriesEnd, entryId, packedKeyOf, sizedId, sizedKeyAt } from '../encoding/ids.ts';
+import { entryId, sizedId } from '../encoding/ids.ts';
 import { invalidTopology } from '../errors.ts';
 import type { Flow, Node, Receiver, TaskContext, TopicRef } from '../graph/graph.ts';
 import { internalSource, resultOf, resumable, through } from './flows.ts';
-import { checkedSerdes, missCheck, rowMissCheck } from './key-checks.ts';
+import { checkedSerdes, rowMissCheck } from './key-checks.ts';
 import type { Joiner, JoinKind } from './stream-joins.ts';
 import { type Changes, orderRowsOf, resultTime, type Storing, storedTable } from './tables.ts';
 import { joinWindows, type WindowKey } from './windows.ts';
@@ -253,19 +253,11 @@ function respond(
   const changed: Node['create'] = (task) => {
     const store = task.store(spec);
     const write = task.writerTo(responses, left.key, anyValue);
-    const subscribedKeys = function* (): Generator<string> {
-      for (const { id } of store.scan('', entriesEnd)) yield sizedKeyAt(packedKeyOf(id), 0);
-    };
-    const checkMiss = missCheck(right.key, subscribedKeys, name);
     return (foreignKey, row, timestamp) => {
       const response: Response = [right.key.pack(foreignKey), row];
       const prefix = prefixOf(response[0] ?? '');
-      let isWanted = row === null;
-      for (const { id, value } of store.scan(`${prefix}\0`, `${prefix}\x01`)) {
+      for (const { id, value } of store.scan(`${prefix}\0`, `${prefix}\x01`))
         write(left.key.unpack(id.slice(prefix.length + 1)), response, timestamp, value as number);
-        isWanted = true;
-      }
-      if (!isWanted) checkMiss(foreignKey);
     };
   };
   const subscriptions = internalSource(graph, requests, right.key);

@@ -27,7 +27,9 @@ export class SortBuffer<Item> {
   #newest: Held<Item> | undefined;
   /** The oldest record that has not entered the heap. It is late. */
   #late: Held<Item> | undefined;
-  readonly #heap: Held<Item>[] = [];
+  #heap: Held<Item>[] = [];
+  /** Of the taken records that are still in the heap. Those from a fast clock may not reach its top for a long time. */
+  #takenWeight = 0;
   #last: SortKey | undefined;
   /** Below this offset, a predecessor has sorted the records. Until all of them have come again, nothing may be taken. */
   #resumedOffset = 0;
@@ -88,7 +90,8 @@ export class SortBuffer<Item> {
   take(held: Held<Item>): void {
     const { older, newer } = held;
     if (held === this.#late) this.#late = newer;
-    else if (held === this.#heap[0]) this.#last = { timeMs: held.timeMs, writer: held.writer, offset: held.offset };
+    else this.#takenWeight += held.weight;
+    if (held === this.#heap[0]) this.#last = { timeMs: held.timeMs, writer: held.writer, offset: held.offset };
     if (older === undefined) this.oldest = newer;
     else older.newer = newer;
     if (newer === undefined) this.#newest = older;
@@ -99,7 +102,15 @@ export class SortBuffer<Item> {
     this.size -= 1;
     this.weight -= held.weight;
     while (this.#heap[0]?.isTaken === true) this.#pop();
+    if (this.#takenWeight > this.weight / 4) this.#dropTaken();
     this.#fillHeap();
+  }
+
+  #dropTaken(): void {
+    const waiting = this.#heap.filter(({ isTaken }) => !isTaken);
+    this.#heap = [];
+    this.#takenWeight = 0;
+    for (const held of waiting) this.#push(held);
   }
 
   #fillHeap(): void {
@@ -127,6 +138,7 @@ export class SortBuffer<Item> {
   #pop(): void {
     const heap = this.#heap;
     const held = heap.pop() as Held<Item>;
+    this.#takenWeight -= (heap[0] ?? held).weight;
     if (heap.length === 0) return;
     let at = 0;
     for (let child = 1; child < heap.length; child = 2 * at + 1) {

@@ -10,9 +10,11 @@ import type { Store } from '../state/store.ts';
 
 /** What the keys of an input topic show of its partitioner. The tasks of an instance share it. */
 export class KeyEvidence {
-  /** Distinct keys in the partitions that the Java client gives them, and in others. Each has at most `needed`. */
-  readonly expected: Set<string> = new Set();
-  readonly misplaced: Set<string> = new Set();
+  /** Distinct keys in the partitions that the Java client gives them, since the last misplaced one. Each set has at most `needed`. */
+  readonly #expected = new Set<string>();
+  /** Distinct keys in other partitions. They are forgotten when the producer has evidently changed to Java's partitioner. */
+  readonly #misplaced = new Set<string>();
+  #hasMisplaced = false;
   /** Another partitioner agrees on so many keys only by a negligible chance. */
   readonly needed: number;
 
@@ -21,12 +23,26 @@ export class KeyEvidence {
   }
 
   get isJava(): boolean {
-    return this.expected.size >= this.needed && this.misplaced.size === 0;
+    return this.#expected.size >= this.needed && !this.#hasMisplaced;
+  }
+
+  get isOther(): boolean {
+    return this.#misplaced.size >= this.needed;
   }
 
   note(key: Uint8Array, isMisplaced: boolean): void {
-    const keys = isMisplaced ? this.misplaced : this.expected;
+    const keys = isMisplaced ? this.#misplaced : this.#expected;
     if (keys.size < this.needed) keys.add(binaryOf(key));
+    if (isMisplaced) {
+      this.#hasMisplaced = true;
+      if (this.#expected.size > 0) this.#expected.clear();
+    } else if (this.#misplaced.size > 0 && this.#expected.size >= this.needed) this.#misplaced.clear();
+  }
+
+  /** A misplaced row may have a newer copy in the right partition, so it does not show what the producer does now. */
+  noteRow(key: Uint8Array, isMisplaced: boolean): void {
+    this.#hasMisplaced ||= isMisplaced;
+    if (!this.#hasMisplaced) this.note(key, false);
   }
 }
 
@@ -70,7 +86,7 @@ export class PartitionerCheck {
     let left = 2 * this.#evidence.needed;
     for (const { id } of store.scan('', entriesEnd)) {
       const bytes = bytesOf(packedKeyOf(id));
-      this.#evidence.note(bytes, partitionOfKey(bytes, partitionCount) !== partition);
+      this.#evidence.noteRow(bytes, partitionOfKey(bytes, partitionCount) !== partition);
       left -= 1;
       if (left === 0) return;
     }
@@ -82,8 +98,7 @@ export class PartitionerCheck {
     own.note(key, isMisplaced);
     for (const { source, evidence } of this.#partners) {
       if (isMisplaced && (evidence?.isJava ?? true)) throw mismatch(this.#topic);
-      if (evidence !== undefined && evidence.misplaced.size >= evidence.needed && own.isJava)
-        throw mismatch(source.topic.name);
+      if (evidence?.isOther === true && own.isJava) throw mismatch(source.topic.name);
     }
   }
 }
