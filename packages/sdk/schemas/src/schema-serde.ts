@@ -100,9 +100,14 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
     return bound;
   }
 
-  loadToSerialize(topic: string, part: RecordPart = 'value'): Promise<void> | undefined {
+  loadToSerialize(
+    topic: string,
+    part: RecordPart = 'value',
+    options?: { readonly readOnly?: boolean },
+  ): Promise<void> | undefined {
     const writings = this.#writings[part];
-    return writings.get(topic) === undefined ? writings.load(topic, () => this.#writing(topic, part)) : undefined;
+    if (writings.get(topic) !== undefined) return undefined;
+    return writings.load(topic, () => this.#writing(topic, part, options?.readOnly === true));
   }
 
   serialize(value: Value | null, topic: string): Uint8Array | null {
@@ -194,7 +199,7 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
     return this.#options.version === undefined ? id : `${id} ${part} ${topic}`;
   }
 
-  async #writing(topic: string, part: RecordPart): Promise<Writing> {
+  async #writing(topic: string, part: RecordPart, isReadOnly: boolean): Promise<Writing> {
     const { message, normalize, autoRegister = true, version, schemaIdIn } = this.#options;
     if (typeof topic === 'object') throw new InvalidOptionError('loadToSerialize needs the name of the topic');
     const registry = this.#registry;
@@ -211,7 +216,9 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
       }
       const codec = await codecOf(await this.#parse('', () => this.#schema as Schema));
       const subject = subjectOf(this.#options, topic, part, codec.name);
-      const found = await registry[autoRegister ? 'register' : 'lookUp'](subject, this.#schema, { normalize });
+      const found = await registry[autoRegister && !isReadOnly ? 'register' : 'lookUp'](subject, this.#schema, {
+        normalize,
+      });
       // The stored text may order nested messages and the entries of maps differently, and message indexes must refer to it.
       const isNested = (codec.indexes?.length ?? 0) > 1;
       const stored = isNested ? await codecOf(await parseWith(registry, await registry.schema(found.id))) : codec;

@@ -73,7 +73,7 @@ export function standardSerde(
 /** The serializers that put the schema id in front of the JSON text, for each topic. */
 interface Framings {
   of(topic: string, part: RecordPart): SchemaSerde<string>;
-  readonly load: (topic: string, part?: RecordPart) => Promise<void> | undefined;
+  readonly load: SchemaSerde<string>['loadToSerialize'];
 }
 
 /** One way to describe a schema to the registry. */
@@ -110,11 +110,16 @@ function framingsOf(schema: StandardSchema, registry: SchemaRegistry | string): 
   const accepted = { key: new Map<string, Form>(), value: new Map<string, Form>() };
   const of: Framings['of'] = (topic, part) => (accepted[part].get(topic) ?? preferred).serde;
 
-  async function fallBack(refusal: unknown, topic: string, part: RecordPart): Promise<void> {
+  async function fallBack(
+    refusal: unknown,
+    topic: string,
+    part: RecordPart,
+    options: { readonly readOnly?: boolean },
+  ): Promise<void> {
     if (!isFinalRefusal(refusal)) throw refusal;
     for (const form of others) {
       try {
-        await form.serde.loadToSerialize(topic, part);
+        await form.serde.loadToSerialize(topic, part, options);
       } catch (thrown) {
         if (isFinalRefusal(thrown)) continue;
         throw thrown;
@@ -128,10 +133,10 @@ function framingsOf(schema: StandardSchema, registry: SchemaRegistry | string): 
 
   return {
     of,
-    load: (topic, part = 'value') =>
+    load: (topic, part = 'value', options = {}) =>
       of(topic, part)
-        .loadToSerialize(topic, part)
-        ?.catch((thrown: unknown) => fallBack(thrown, topic, part))
+        .loadToSerialize(topic, part, options)
+        ?.catch((thrown: unknown) => fallBack(thrown, topic, part, options))
         .catch((thrown: unknown) => explainOpenObject(thrown, `${topic}-${part}`, vendor)),
   };
 }

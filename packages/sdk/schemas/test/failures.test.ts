@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { fromRegistry, SchemaRegistry } from '../src/index.ts';
+import { avro, fromRegistry, SchemaRegistry } from '../src/index.ts';
 
 let responses: (readonly [status: number, body: string] | 'reset')[] = [];
 let requests: string[] = [];
@@ -78,4 +78,12 @@ test('a password in the address is sent as a login, and appears in no message', 
   await expect(subjects).rejects.toThrow(`schema registry http://${url}: who?`);
   expect(requests).toEqual([`GET /subjects Basic ${btoa('ann:se/cret')}`]);
   expect(() => new SchemaRegistry({ url: `http://${url}`, tls: true })).toThrow(/must begin with https/);
+});
+
+test('a read-only load looks the schema up, and does not register it', async () => {
+  script([200, '{"subject":"t-key","version":1,"id":7,"schema":"\\"long\\""}']);
+
+  await avro('"long"', { registry: url }).loadToSerialize('t', 'key', { readOnly: true });
+
+  expect(requests).toEqual([expect.stringMatching(/^POST \/subjects\/t-key(\?|$)/)]);
 });

@@ -247,3 +247,30 @@ test('close ends while a call of mapAsync hangs, and its record is processed aga
 
   expect(await readAll('hang-out')).toEqual(['null=done']);
 });
+
+test('a join registers no key schema for its stream, and runs if it cannot look one up', async () => {
+  await create(1, 'visits', 'visitors', 'visits-out');
+  const loads: string[] = [];
+  const key = {
+    serialize: (text: string | null, topic: string) => {
+      if (topic === 'visits') throw new Error('the schema is not loaded');
+      return serdes.string.serialize(text, topic);
+    },
+    deserialize: (bytes: Uint8Array | null) => serdes.string.deserialize(bytes, ''),
+    loadToSerialize: (topic: string, _part: string, options?: { readonly readOnly?: boolean }) => {
+      if (options?.readOnly !== true) loads.push(topic);
+      return topic === 'visits' ? Promise.reject(new Error('forbidden')) : undefined;
+    },
+  };
+  const topology = new Topology();
+  topology
+    .stream({ name: 'visits', key, value: serdes.string })
+    .join(topology.table({ name: 'visitors', key, value: serdes.string }), (visit, visitor) => `${visit}+${visitor}`)
+    .to('visits-out');
+  for (const topic of ['visitors', 'visits']) await settle(producer.send({ topic, key: 'a', value: topic }));
+
+  await started(topology, 'visits');
+
+  expect(await readAll('visits-out')).toEqual(['a=visits+visitors']);
+  expect(loads).not.toContain('visits');
+});

@@ -165,3 +165,19 @@ test.each(['before', 'after'])(
     expect(driver.read('out')).toHaveLength(60);
   },
 );
+
+test('tables that share a key serde fail if it has another schema for each topic', () => {
+  const key: Serde<unknown> = {
+    ...schemaSerde(0),
+    serialize: (one, topic) => schemaSerde(topic === 'a' ? 1 : 2).serialize(one, topic),
+    loadToSerialize: () => undefined,
+  };
+  const topics = [topicWith('a', key), topicWith('b', key)] as const;
+  const topology = new Topology();
+  topology.table(topics[0]).join(topology.table(topics[1]), pair);
+  const write = (driver: TestDriver, id: number): void => {
+    for (const topic of topics) driver.write(topic, { key: { id }, value: 'x' });
+  };
+
+  expect(() => pairsOf(topology, write)).toThrow(/different bytes.*selectKey/);
+});

@@ -31,9 +31,14 @@ export interface Serializer<Value> {
   /**
    * Loads anything that the serializer needs for a topic, such as a schema id. Return undefined if it is already
    * loaded, to avoid a promise for each record. Records wait in order while it loads. An error with `retriable: true`
-   * is retried for up to `maxBlockMs`; any other error rejects the send.
+   * is retried for up to `maxBlockMs`; any other error rejects the send. With `readOnly`, the caller won't write to
+   * the topic, so don't register anything.
    */
-  loadToSerialize?(topic: string, part: RecordPart): Promise<void> | undefined;
+  loadToSerialize?(
+    topic: string,
+    part: RecordPart,
+    options?: { readonly readOnly?: boolean },
+  ): Promise<void> | undefined;
 }
 
 /**

@@ -58,7 +58,7 @@ export interface Codec {
   pack(value: unknown, onLoss?: LossListener): string;
   unpack(packed: string): unknown;
   /** Each returns a promise if the serde must fetch a schema first. */
-  readonly loadToEncode?: () => Promise<void> | undefined;
+  readonly loadToEncode?: (options?: { readonly readOnly?: boolean }) => Promise<void> | undefined;
   readonly loadToDecode?: (bytes: Uint8Array | null, headers: readonly Header[]) => Promise<void> | undefined;
 }
 
@@ -79,7 +79,7 @@ export function codecOf(serde: Serde<unknown>, topic: string, part: 'key' | 'val
     ...{ format, serde, encode, decode },
     pack: (value) => binaryOf(encode(value) ?? new Uint8Array()),
     unpack: (packed) => decode(bufferOfBinary(packed)),
-    ...(serde.loadToSerialize && { loadToEncode: () => serde.loadToSerialize?.(topic, part) }),
+    ...(serde.loadToSerialize && { loadToEncode: (options) => serde.loadToSerialize?.(topic, part, options) }),
     ...(serde.loadToDeserialize && {
       loadToDecode: (bytes, headers) => serde.loadToDeserialize?.(bytes, topic, { part, headers }),
     }),

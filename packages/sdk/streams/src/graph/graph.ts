@@ -199,6 +199,8 @@ export class Graph {
   readonly needsOrder: Set<Node> = new Set();
   /** The codecs that write. */
   readonly encoders: Set<Codec> = new Set();
+  /** The key codecs that a join compares with those of its other side. An instance removes one whose schema it cannot find. */
+  readonly comparedKeys: Set<Codec> = new Set();
   /** The codec of keys without a serde. */
   readonly keys: InternalKeys = new InternalKeys();
   hasAsyncCalls = false;

@@ -15,15 +15,19 @@ import { through } from './flows.ts';
  */
 export function checkedSerdes(flow: Flow, other: Codec, join: string, hasWindows = false): Flow {
   const { key: own, graph } = flow;
-  if (own.format !== 'custom' || own.serde === other.serde) return flow;
-  graph.encoders.add(own).add(other);
+  // One serde may have another schema for each topic.
+  if (own.format !== 'custom' || own === other || (own.serde === other.serde && own.loadToEncode === undefined))
+    return flow;
+  graph.encoders.add(other);
+  graph.comparedKeys.add(own);
   const reason = `the two sides of ${join} have key serdes that give equal keys different bytes, as two schemas do, so equal keys are in different partitions`;
   const remedy =
     'give both sides the same plain key with selectKey, such as selectKey(({ id }) => id); for a table, call it on the stream of its topic, and then toTable';
   const checked = through(flow, 'check keys', (task, forward) => (key, value, timestamp, old) => {
     const plain = hasWindows ? (key as { readonly key: unknown }).key : key;
-    const packed = plain === null ? '' : own.pack(plain);
-    const expected = plain === null ? '' : other.pack(plain);
+    const isCompared = plain !== null && graph.comparedKeys.has(own);
+    const packed = isCompared ? own.pack(plain) : '';
+    const expected = isCompared ? other.pack(plain) : '';
     if (packed !== expected) {
       const partitionOf = (binary: string): number => partitionOfKey(bytesOf(binary), task.partitionCount);
       if (partitionOf(packed) !== partitionOf(expected)) throw new TypeError(`${reason}; ${remedy}`);

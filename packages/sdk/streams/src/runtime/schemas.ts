@@ -1,13 +1,30 @@
 /** Lets serdes fetch their schemas before the synchronous tasks use them. */
+import { messageOf } from '@ottla/base';
 import { serdeFor, withClientDefaults } from '@ottla/client-core';
 import type { Codec } from '../encoding/codec.ts';
 import type { RawRecord } from './follower.ts';
 import { type InstanceParts, persistently } from './parts.ts';
 
 export async function loadToEncode(parts: InstanceParts): Promise<void> {
-  refuseForeignRegistry(parts, [...parts.plan.graph.encoders]);
-  for (const { loadToEncode: load } of parts.plan.graph.encoders)
-    if (load !== undefined) await persistently(parts, async () => load());
+  const { encoders, comparedKeys } = parts.plan.graph;
+  refuseForeignRegistry(parts, [...encoders, ...comparedKeys]);
+  for (const { loadToEncode: load } of encoders) if (load !== undefined) await persistently(parts, async () => load());
+  for (const codec of comparedKeys) await loadToCompare(parts, codec);
+}
+
+/** The application only reads this topic, so it must not register a schema for it, and may lack the right to look one up. */
+async function loadToCompare(parts: InstanceParts, codec: Codec): Promise<void> {
+  try {
+    await persistently(parts, async () => codec.loadToEncode?.({ readOnly: true }));
+  } catch (thrown) {
+    if (parts.isClosing()) throw thrown;
+    parts.plan.graph.comparedKeys.delete(codec);
+    parts.platform.logger.warn('streams.join.keys', {
+      reason: `a join cannot check that both sides give equal keys the same bytes: ${messageOf(thrown)}`,
+      remedy:
+        'make sure that both topics are written with one key schema, or give both sides a plain key with selectKey',
+    });
+  }
 }
 
 /** A function that returns a promise if any of the codecs of these topics loads schemas. */
