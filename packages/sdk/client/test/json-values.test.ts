@@ -88,7 +88,7 @@ test('the unused results of steps and children fail nothing, and their other par
   runs.work(async (job) => {
     await job.step('fetch', () => new Response(String(++calls)));
     await job.step('cycle', () => cycle);
-    await job.step('large', () => 'x'.repeat(1_000_000));
+    await job.step('large', () => ['x'.repeat(1_000_000)]);
     const mixed = await job.step('mixed', () => ({ id, mean: Number.NaN, ...lossy }));
     await job.children('ping', parts, [{ data: 1 }]);
     const signal = await job.waitFor('go');

@@ -128,7 +128,10 @@ export class StepQueue<
     });
   }
 
-  /** Skips a job's remaining delay, and the backoff of its steps. Its sleeps and other waits continue. Resolves with false if it is not delayed. */
+  /**
+   * Skips a job's remaining delay, and the backoff of its steps. Its sleeps and other waits continue. Resolves with false if it is not
+   * delayed, or has only such waits.
+   */
   override promote(id: string, options?: AbortOptions): Promise<boolean>;
   /** Promotes all delayed jobs, and resolves with their number. Their steps keep their backoff. */
   override promote(options: { readonly state: 'delayed' } & AbortOptions): Promise<number>;
@@ -140,7 +143,8 @@ export class StepQueue<
     const parts = this.#parts;
     return parts.guard.run('promote', options, async () => {
       const [{ promoteRun }, journals] = await Promise.all([loadSteps(), parts.journals()]);
-      return (await parts.withJob(target, options, () => promoteRun(journals, this.name, target))).wasDelayed;
+      const promotion = await parts.withJob(target, options, () => promoteRun(journals, this.name, target));
+      return promotion.wasDelayed && promotion.waitsInSteps === undefined;
     });
   }
 

@@ -44,13 +44,15 @@ test('a run with a step, a sleep, a signal and children needs only the roles', a
     expect.poll(async () => (await watcher.getJob('0-0'))?.waitsInSteps, { timeout: 20_000 }).toBe(reason);
   await parcels.counts();
   await orders.counts();
+  let refunds = 0;
   orders.work(
     async (job) => {
       const charged = await job.step('charge', () => 40);
       await job.sleep('cool-off', 50);
       const { value } = await job.waitFor('approved');
       const jobs = job.data.map((data) => ({ data }));
-      return [charged, value, await job.children('ship', children, jobs)];
+      const shipped = await job.children('ship', children, jobs).catch(() => job.step('refund', () => ++refunds));
+      return [charged, value, shipped];
     },
     { onError: keep },
   );
@@ -63,10 +65,20 @@ test('a run with a step, a sleep, a signal and children needs only the roles', a
   await expect(sender.promote({ state: 'delayed' })).rejects.toThrow('group');
   expect(await sender.signal('0-0', 'approved', 'ada')).toBe(true);
   await untilWaitingFor('2 of 2 jobs in parcels');
-  parcels.work(({ data }) => data * 10, { onError: keep });
+  const packer = parcels.work(({ data }) => data * 10, { onError: keep });
 
   expect(await sender.result('0-0', { timeout: '8s' })).toEqual([40, 'ada', [10, 20]]);
   expect(warnings).toEqual([]);
+
+  // These roles do not let the office cancel parcels, and that must not cost the refund.
+  await packer.close();
+  const id = await adder.add([3]);
+  await sender.signal(id, 'approved');
+  await expect.poll(async () => (await watcher.getJob(id))?.waitsInSteps, { timeout: 8_000 }).toContain('parcels');
+  await orders.cancel(id, { cleanUp: true });
+  await expect.poll(async () => (await watcher.getJob(id))?.state, { timeout: 4_000 }).toBe('cancelled');
+  expect([refunds, String(warnings)]).toEqual([1, expect.stringContaining('the worker role')]);
+
   // A worker deletes the steps of old jobs with this call.
   await using sweeper = new Admin(office);
   await sweeper.deleteRecords({ topic: 'orders.steps', partition: 0 }, 1);

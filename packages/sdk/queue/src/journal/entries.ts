@@ -20,13 +20,20 @@ export interface StoredError {
   readonly code?: string | number | undefined;
 }
 
-/** A part of a result that JSON cannot hold. The stored value has null there. */
-export interface LostPart {
-  /** Empty for the whole result. */
+/** A part of a result that JSON cannot hold. The stored value has null there. Its path is empty for the whole result. */
+export type LostPart = UnreadablePart | PrimitivePart;
+
+export interface UnreadablePart {
   readonly path: readonly (string | number)[];
   readonly reason: string;
-  /** Set if the part is `undefined`, `NaN` or infinite, which a reader gets back. */
-  readonly primitive?: string;
+  /** The type of a whole result, if a proxy can stand for it. None can stand for a string. */
+  readonly type?: 'array' | 'object' | undefined;
+}
+
+/** `undefined`, `NaN` or an infinite number, which a reader gets back. */
+interface PrimitivePart {
+  readonly path: readonly (string | number)[];
+  readonly primitive: string;
 }
 
 interface CallEntry {
@@ -49,6 +56,8 @@ export interface Begun extends CallEntry {
    * the attempt was counted before its start, and a crash makes it a failed attempt.
    */
   readonly running?: number | undefined;
+  /** `promote` has written it to end a backoff. A worker that has just got the job ignores it. */
+  readonly promoted?: true | undefined;
 }
 
 export interface AddedJobs {

@@ -6,7 +6,7 @@ import { describeLoss, writeJsonReporting } from '@ottla/base';
 import { RejectJobError, reasonOf } from '@ottla/client-core';
 import { lostPartsCharsMax } from '../limits.ts';
 import { withinValueLimit } from '../records/step-values.ts';
-import type { LostPart } from './entries.ts';
+import type { LostPart, UnreadablePart } from './entries.ts';
 
 export interface KeptResult {
   readonly json: string | undefined;
@@ -20,43 +20,55 @@ const primitives = new Map([undefined, Number.NaN, Infinity, -Infinity].map((val
 export function keepResult(result: unknown): KeptResult {
   const lost: LostPart[] = [];
   let chars = 0;
+  let json: string | undefined;
   try {
-    const json = writeJsonReporting(result, (loss) => {
+    json = writeJsonReporting(result, (loss) => {
+      const { path, what } = loss;
+      if (primitives.has(what)) return void lost.push({ path, primitive: what });
       const reason = describeLoss('result', loss);
       // The path is stored twice.
       chars += 2 * reason.length;
-      if (chars > lostPartsCharsMax) throw new RangeError(lost[0]?.reason ?? 'it has a part that JSON cannot hold');
-      lost.push({ path: loss.path, reason, ...(primitives.has(loss.what) && { primitive: loss.what }) });
+      if (chars > lostPartsCharsMax) throw new RangeError(unreadablePart(lost)?.reason ?? reason);
+      lost.push({ path, reason, type: path.length === 0 ? typeOf(result) : undefined });
     });
-    return { json: withinValueLimit(json), lost: lost.length === 0 ? undefined : lost };
+    // A result may have thousands of primitives, so they count towards its own limit.
+    const restored = lost.filter((part) => 'primitive' in part);
+    withinValueLimit(restored.length === 0 ? json : `${json}${JSON.stringify(restored)}`);
+    return { json, lost: lost.length === 0 ? undefined : lost };
   } catch (error) {
-    return lostResult(reasonOf(error));
+    return lostResult(reasonOf(error), json?.startsWith('"') === true ? undefined : typeOf(result));
   }
 }
 
-export function lostResult(reason: string): KeptResult {
-  return { json: undefined, lost: [{ path: [], reason: reason.slice(0, lostPartsCharsMax) }] };
+function typeOf(result: unknown): UnreadablePart['type'] {
+  if (Array.isArray(result)) return 'array';
+  return typeof result === 'object' ? 'object' : undefined;
+}
+
+export function lostResult(reason: string, type?: UnreadablePart['type']): KeptResult {
+  return { json: undefined, lost: [{ path: [], reason: reason.slice(0, lostPartsCharsMax), type }] };
 }
 
 /** The first part that a reader does not get back. */
-export function unreadablePart(lost: readonly LostPart[] | undefined): LostPart | undefined {
-  return lost?.find(({ primitive }) => primitive === undefined);
+export function unreadablePart(lost: readonly LostPart[] | undefined): UnreadablePart | undefined {
+  return lost?.find((part) => 'reason' in part);
 }
 
-/** Changes `value`, so that reading a lost part throws. `owner` is the step or the child, for the message. */
+/**
+ * Changes `value`, so that reading a lost part throws. It throws at once for a lost string, because `typeof` cannot be intercepted.
+ * `owner` is the step or the child, for the message.
+ */
 export function guardLostParts(owner: string, value: unknown, lost: readonly LostPart[] = []): unknown {
-  for (const { path, reason, primitive } of lost) {
-    // Another attempt would get the same stored result.
-    const refuse = (): never => {
-      throw new RejectJobError(
-        `the handler has used a result of ${owner} that was not stored: ${reason}. Its work is done; let it return what the handler needs, as plain JSON`,
-      );
-    };
+  for (const part of lost) {
+    const { path } = part;
     const name = path.at(-1);
-    if (name === undefined) return primitive === undefined ? unusable(refuse) : primitives.get(primitive);
+    if (name === undefined) return 'primitive' in part ? primitives.get(part.primitive) : unusable(owner, part);
     const parent = path.slice(0, -1).reduce(ownMember, value);
     if (typeof parent !== 'object' || parent === null) continue;
-    const member = primitive === undefined ? { get: refuse } : { value: primitives.get(primitive), writable: true };
+    const member =
+      'primitive' in part
+        ? { value: primitives.get(part.primitive), writable: true }
+        : { get: () => refuseRead(owner, part) };
     Object.defineProperty(parent, name, { ...member, enumerable: true, configurable: true });
   }
   return value;
@@ -67,10 +79,22 @@ function ownMember(parent: unknown, name: string | number): unknown {
   return Object.getOwnPropertyDescriptor(Object(parent), name)?.value;
 }
 
-/** A promise reads `then` of the value that resolves it. */
-function unusable(refuse: () => never): object {
-  return new Proxy(
-    {},
-    { get: (_target, name) => (name === 'then' ? undefined : refuse()), has: refuse, ownKeys: refuse },
+/** Another attempt would get the same stored result. */
+function refuseRead(owner: string, { reason }: UnreadablePart): never {
+  throw new RejectJobError(
+    `the handler has asked for a result of ${owner} that was not stored: ${reason}. Its work is done; let it return what the handler needs, as plain JSON`,
   );
+}
+
+/** `Array.isArray` reads the target of a proxy. A promise reads `then` of the value that resolves it. */
+function unusable(owner: string, part: UnreadablePart): object {
+  const refuse = (): never => refuseRead(owner, part);
+  if (part.type === undefined) refuse();
+  return new Proxy(part.type === 'array' ? [] : {}, {
+    get: (_target, name) => (name === 'then' ? undefined : refuse()),
+    has: refuse,
+    ownKeys: refuse,
+    getOwnPropertyDescriptor: refuse,
+    getPrototypeOf: refuse,
+  });
 }

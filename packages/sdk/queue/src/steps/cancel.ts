@@ -5,9 +5,9 @@
  * running job. The transaction that adds children is conditional on the journal's last entry, and fails after that.
  */
 import type { JobAdmin } from '@ottla/admin';
-import { InvalidStateError, JobFailedError, reasonOf, TimedOutError } from '@ottla/client-core';
+import { InvalidStateError, JobFailedError, OttlaClientError, reasonOf, TimedOutError } from '@ottla/client-core';
 import type { HeldJob } from '../delivery/held-job.ts';
-import { type Entry, entryFormat, fenceVersion } from '../journal/entries.ts';
+import { type AddedJobs, type Entry, entryFormat, fenceVersion } from '../journal/entries.ts';
 import { isConflict, type Journal } from '../journal/journal.ts';
 import type { Journals } from '../journal/journals.ts';
 import { cancelledAtOnceMax } from '../limits.ts';
@@ -48,25 +48,49 @@ export async function cancelRun(journals: Journals, queue: string, id: string, o
   return isCancelled;
 }
 
-export async function cancelChildren(journals: Journals, state: RunState, { cleanUp }: Options): Promise<void> {
-  const { queues } = journals.parts.admin;
-  for (const { queue, group, ids } of state.attachedChildren()) {
-    const described = ids.length === 0 ? undefined : await queues.describeTopic(group, queue).catch(noneIfDeleted);
-    if (described === undefined) continue;
-    const jobs = queues.jobs(group, queue);
-    const cancel = (id: string): Promise<boolean> =>
-      described.hasSteps === true
-        ? cancelRun(journals, queue, id, { active: true, cleanUp })
-        : jobs.cancel(id, { active: true });
-    // The last ones come first, because the end of a running child would start the next one.
-    for (let end = ids.length; end > 0; end -= cancelledAtOnceMax)
-      await Promise.all(
-        ids
-          .slice(Math.max(0, end - cancelledAtOnceMax), end)
-          .reverse()
-          .map(cancel),
-      );
+/** With `onDenied`, it continues after a queue for which the ACLs do not allow that. */
+export async function cancelChildren(
+  journals: Journals,
+  state: RunState,
+  { cleanUp }: Options,
+  onDenied?: (queue: string, error: unknown) => void,
+): Promise<void> {
+  for (const children of state.attachedChildren()) {
+    try {
+      await cancelJobs(journals, children, cleanUp);
+    } catch (error) {
+      if (onDenied === undefined || !isDenied(error)) throw error;
+      onDenied(children.queue, error);
+    }
   }
+}
+
+function isDenied(error: unknown): boolean {
+  if (!(error instanceof OttlaClientError)) return false;
+  return error.kafkaError?.endsWith('_AUTHORIZATION_FAILED') === true || isDenied(error.cause);
+}
+
+async function cancelJobs(
+  journals: Journals,
+  { queue, group, ids }: AddedJobs,
+  cleanUp: Options['cleanUp'],
+): Promise<void> {
+  const { queues } = journals.parts.admin;
+  const described = ids.length === 0 ? undefined : await queues.describeTopic(group, queue).catch(noneIfDeleted);
+  if (described === undefined) return;
+  const jobs = queues.jobs(group, queue);
+  const cancel = (id: string): Promise<boolean> =>
+    described.hasSteps === true
+      ? cancelRun(journals, queue, id, { active: true, cleanUp })
+      : jobs.cancel(id, { active: true });
+  // The last ones come first, because the end of a running child would start the next one.
+  for (let end = ids.length; end > 0; end -= cancelledAtOnceMax)
+    await Promise.all(
+      ids
+        .slice(Math.max(0, end - cancelledAtOnceMax), end)
+        .reverse()
+        .map(cancel),
+    );
 }
 
 /** Ends a job whose handler has cleaned up. Resolves with the error that its worker must get. */

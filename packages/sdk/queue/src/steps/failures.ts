@@ -24,6 +24,11 @@ export class Failures {
     this.#recent = [];
   }
 
+  /** Whether this call was the first one after a failure. */
+  isReaction(name: string): boolean {
+    return [...this.#followed.values()].includes(name);
+  }
+
   /**
    * Returns the error that ends the attempt, and prepares the redrive if the job dies of it. An error of the handler's own, or an
    * `AggregateError`, does not tell which step has caused it, so all recent failures are repeated then.
@@ -40,7 +45,10 @@ export class Failures {
     const first = this.#recent.find((name) => name === failure?.step) ?? this.#recent[0];
     if (first === undefined && log.state.hasDied) {
       const step = failure?.step ?? [...this.#followed.keys()].at(-1) ?? '';
-      const message = `a redrive does not repeat step ${step}, because the handler has called ${this.#followed.get(step)} after its failure; to try it again, add a new job`;
+      const reason = `a redrive does not repeat step ${step}, because the handler has called ${this.#followed.get(step)} after its failure`;
+      // The handler's own error may have nothing to do with that step, which may be optional.
+      const message =
+        failure === undefined ? `${reasonOf(error)} (${reason})` : `${reason}; to try it again, add a new job`;
       error = new RejectJobError(message, { cause: error });
     }
     log.write({

@@ -23,7 +23,7 @@ export async function promoteRun(journals: Journals, queue: string, id: string):
   const retries = steps.flatMap(({ name, kind, state }) =>
     kind === 'step' && state === 'waiting' ? (log.state.begun(name) ?? []) : [],
   );
-  for (const begun of retries) log.write({ ...begun, untilMs });
+  for (const begun of retries) log.write({ ...begun, untilMs, promoted: true });
   try {
     await log.stored;
   } catch (error) {

@@ -52,12 +52,15 @@ export function resultOf(state: RunState, call: Call, entry: Done & EntryStamp):
   if (call.kind !== 'children') return guardLostParts(`step ${name}`, value, lost);
   const settled = state.childOutcomes(name, entry).map((outcome, index): PromiseSettledResult<unknown> => {
     const report = outcome?.message;
-    if (report !== undefined && report.error === undefined)
-      return {
-        status: 'fulfilled',
-        value: guardLostParts(`child ${index} of step ${name}`, report.value, report.lost),
-      };
-    return { status: 'rejected', reason: new JobFailedError('failed', report?.error ?? 'its outcome is lost') };
+    if (report === undefined || report.error !== undefined)
+      return { status: 'rejected', reason: new JobFailedError('failed', report?.error ?? 'its outcome is lost') };
+    try {
+      const value = guardLostParts(`child ${index} of step ${name}`, report.value, report.lost);
+      return { status: 'fulfilled', value };
+    } catch (reason) {
+      // One child's lost string must not hide the outcomes of the others.
+      return { status: 'rejected', reason };
+    }
   });
   if (call.allSettled) return settled;
   return settled.map((one) => {

@@ -109,7 +109,7 @@ export class RunLog {
   async checkForCancellation(): Promise<void> {
     this.#batch = undefined;
     this.#inOrder(async () => {
-      await this.#adoptCancellation().catch(() => false);
+      await this.#adoptRequests().catch(() => false);
       return this.#lastEntry;
     });
     await this.stored.catch(() => undefined);
@@ -178,22 +178,24 @@ export class RunLog {
       try {
         return await this.journal.append(this.runId, values, this.#lastEntry);
       } catch (error) {
-        if (!isConflict(error) || !(await this.#adoptCancellation())) throw error;
+        if (!isConflict(error) || !(await this.#adoptRequests())) throw error;
       }
     }
   }
 
-  /** Applies the entry after the last known one, if that is a cancellation. Any other one is from a worker that has the job now. */
-  async #adoptCancellation(): Promise<boolean> {
-    for await (const record of this.journal.read(this.runId, this.#lastEntry)) {
+  /** Reads the cancellations and promotions after the last known entry. Any other entry is from a worker that has the job now. */
+  async #adoptRequests(): Promise<boolean> {
+    const known = this.#lastEntry;
+    for await (const record of this.journal.read(this.runId, known)) {
       const entry = readJson(record.value) as Entry;
-      if (entry.type !== 'cancel' && entry.type !== 'stopped') break;
-      this.state.apply(entry, record.value.length);
+      // This worker may have started the step already, so a promotion changes only which entry is the last one.
+      if (entry.type === 'begun' && entry.promoted === true) this.state.parked = undefined;
+      else if (entry.type === 'cancel' || entry.type === 'stopped') this.state.apply(entry, record.value.length);
+      else break;
       this.isStopped ||= entry.type === 'stopped';
       this.#lastEntry = record;
-      return true;
     }
-    return false;
+    return this.#lastEntry !== known;
   }
 
   #inOrder(append: () => Promise<Position | undefined>): void {

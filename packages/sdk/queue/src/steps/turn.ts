@@ -23,6 +23,7 @@ import { abortedStepMsMax, delayMsMax, inboxCheckMs, journalMax, runningStepChec
 import type { Call, ChildrenCall, StepCall } from './calls.ts';
 import { cancelChildren } from './cancel.ts';
 import { addChildren } from './children.ts';
+import { CleanUpCheck } from './clean-up.ts';
 import type { CallEvent } from './events.ts';
 import { HandlerCalls, type HandlerParts, type JobMethods } from './handler-calls.ts';
 import { causeOfClass, needsFence } from './results.ts';
@@ -47,6 +48,7 @@ export class Turn {
   readonly #parts: TurnParts;
   readonly #handler: HandlerCalls;
   readonly #steps: RunningSteps;
+  readonly #cleanUpCheck: CleanUpCheck;
   /** An open call without an outcome is in one of `#steps`, `#waits`, `#unprepared` and `#interrupted`. */
   readonly #waits: Waits;
   /** The calls that must add jobs or close the inbox before they can wait. */
@@ -55,6 +57,8 @@ export class Turn {
   readonly #interrupted: Call[] = [];
   /** Whether this delivery has passed a cancellation on to its steps and children. */
   #hasAborted = false;
+  /** Whether a step has failed for good since the last check for a cancellation. */
+  #hasNewFailure = false;
   /** Monotonic times for `#watchSteps`. */
   readonly #checkedMs: { listing: number; cancellation: number };
   #ending: Ending | undefined;
@@ -74,6 +78,7 @@ export class Turn {
       refuse: (name, cause) => this.#refuse(name, cause),
       changed: () => this.#changed(),
     });
+    this.#cleanUpCheck = new CleanUpCheck(parts, this.#handler);
   }
 
   /** The methods for the job. */
@@ -120,7 +125,10 @@ export class Turn {
     else if (this.#handler.hasOutcome) await this.#handOver();
     else if (this.#unprepared.length > 0) await this.#prepare(this.#unprepared.shift() as Call);
     else if (this.#isCancelling && !this.#hasAborted) await this.#abortRun();
-    else {
+    else if (this.#hasNewFailure) {
+      this.#hasNewFailure = false;
+      await log.checkForCancellation();
+    } else {
       const events = this.#waits.next(this.#isCancelling ? log.state.cancelledMs : undefined);
       if (events === 'outdated') await this.#waits.refresh();
       else if (events.length > 0) await this.#continueWith(events);
@@ -226,6 +234,7 @@ export class Turn {
   }
 
   #attemptEnded(call: StepCall, { entry, json }: AttemptEnd): void {
+    this.#hasNewFailure ||= entry?.type === 'done' && entry.error !== undefined;
     if (entry === undefined) this.#interrupted.push(call);
     else if (entry.type === 'begun') {
       this.#parts.log.write(entry);
@@ -248,12 +257,19 @@ export class Turn {
   async #continueWith(events: readonly CallEvent[]): Promise<void> {
     for (const { call, entry, json } of events) {
       this.#waits.delete(call);
-      if (entry !== undefined) {
+      if (this.#hasFailedAfterCancellation(entry)) this.#interrupted.push(call);
+      else if (entry !== undefined) {
         this.#store({ ...entry, unordered: undefined }, json);
         this.#handler.offer(call);
       } else if (this.#mayContinue(call.name)) this.#steps.start(call as StepCall);
     }
     if (this.#handler.hasOutcome) await this.#handOver();
+  }
+
+  /** Such a step throws the cancellation. After its own error, the refund in `catch` would be the call that gets cancelled. */
+  #hasFailedAfterCancellation(entry: Done | undefined): boolean {
+    const { cancelledMs = Infinity } = this.#parts.log.state;
+    return this.#isCancelling && entry?.kind === 'step' && entry.error !== undefined && entry.finishedMs >= cancelledMs;
   }
 
   /** While a step runs, the job cannot be postponed or woken. So this worker ends its sleeps, and checks for messages. */
@@ -288,12 +304,15 @@ export class Turn {
 
   /** A step that succeeds although it was aborted still gives the handler its result, so that the handler can undo it. */
   async #abortRun(): Promise<void> {
-    const { job, log, journals } = this.#parts;
+    const { job, log, journals, queue, reportProblem } = this.#parts;
     this.#hasAborted = true;
     // Any entry tells the caller of `cancel` that the job will not complete.
     log.write({ type: 'parked', subjects: [] });
     this.#steps.abort(new JobFailedError('cancelled', `job ${job.id} was cancelled`), abortedStepMsMax.cancelled);
-    await cancelChildren(journals, log.state, { cleanUp: true });
+    await cancelChildren(journals, log.state, { cleanUp: true }, (childQueue, cause) => {
+      const message = `job ${job.id} of ${queue} cleans up, but its children in ${childQueue} continue; cancel them by hand, and give this worker the worker role for that queue: ${reasonOf(cause)}`;
+      reportProblem(new InvalidStateError(message, { cause }));
+    });
   }
 
   #cancelOpenCalls(): void {
@@ -302,6 +321,7 @@ export class Turn {
     const calls = new Map([...this.#interrupted.splice(0), ...this.#waits.takeAll()].map((call) => [call.name, call]));
     for (const name of this.#handler.open.names) {
       const call = calls.get(name) as Call;
+      this.#cleanUpCheck.cancelled(call);
       const { startedMs = finishedMs, attempts } = log.state.begun(name) ?? {};
       log.write({
         type: 'done',
@@ -343,6 +363,7 @@ export class Turn {
     if (log.state.cancelledMs !== undefined && ('result' in ending || isThrown) && !hasFailed) {
       if (this.#isCancelling && !this.#hasAborted) await this.#abortRun();
       await log.stored;
+      this.#cleanUpCheck.ended();
       return { cancelled: true };
     }
     if (!isThrown) return ending;

@@ -1,6 +1,6 @@
 /** Timeouts, cancellations and promotions of runs. */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { StepFailedError, StepQueue } from '../../src/index.ts';
+import type { StepFailedError, StepHandler, StepQueue } from '../../src/index.ts';
 import { advance, endOffset, nowMs, queueOf, settle, sleep, stop } from '../virtual-queues.ts';
 import { FrozenProcess } from './frozen-process.ts';
 import { begin, dayMs, run, startWithSteps, stepQueueOf, working } from './step-queues.ts';
@@ -66,6 +66,47 @@ test('promote ends the backoff of a step, and a list shows what a job waits for'
 
   const { jobs } = await settle(queue.listJobs('delayed'));
   expect(jobs).toMatchObject([{ waitsInSteps: 'the signal approved', until: undefined, checkpoint: undefined }]);
+  expect(await settle(queue.promote(id))).toBe(false);
+});
+
+test('a promotion that comes just after the end of a backoff does not repeat the step', async () => {
+  const attempts: number[] = [];
+  const { queue } = working((job) =>
+    job.step('pay', ({ attempt }) => (attempts.push(attempt) === 1 ? Promise.reject(new Error('busy')) : sleep(800)), {
+      backoff: { delay: '5s' },
+    }),
+  );
+  const id = await begin(queue, '');
+  const process = new FrozenProcess(Infinity);
+  const operator = stepQueueOf({ platform: process.platform });
+  await settle(operator.getJob(id));
+  process.stopAfter(0);
+  const promoting = operator.promote(id);
+  while (attempts.length < 2) await advance(100);
+
+  process.continue();
+  await settle(Promise.all([promoting, queue.result(id)]));
+
+  expect(attempts).toEqual([1, 2]);
+});
+
+test('a job that dies twice keeps its own error, and does not blame an optional step', async () => {
+  const { queue } = working(
+    async (job) => {
+      await job.step('hint', () => Promise.reject(new Error('no hint')), { attempts: 1 }).catch(() => undefined);
+      await job.step('pay', () => 1);
+      throw new Error('no template');
+    },
+    { attempts: 1 },
+  );
+  const id = await begin(queue, '');
+
+  await settle(queue.redrive(id));
+  await advance(2_000);
+
+  const error = (await settle(queue.getJob(id)))?.error;
+  expect(error).toMatch(/^no template/);
+  expect(error).not.toContain('add a new job');
 });
 
 describe('a cancellation', () => {
@@ -135,6 +176,51 @@ describe('a cancellation', () => {
       'cancelled',
       0,
     ]);
+  });
+
+  const failing = (): Promise<never> => Promise.reject(new Error('no stock'));
+
+  test.each<[string, StepHandler<string>, string]>([
+    ['the handler returns', (job) => job.step('charge', () => sleep(3_000)), 'has ended before the cancellation'],
+    [
+      'a step fails before the worker has noticed',
+      (job) =>
+        job
+          .step('ship', () => sleep(3_000).then(failing), { attempts: 1 })
+          .catch(() => job.step('refund', () => Promise.reject(new Error('it has run')))),
+      'it has run',
+    ],
+    [
+      'the next step is in finally',
+      (job) =>
+        job
+          .step('use', () => sleep(3_000))
+          .finally(() => job.step('release', () => 1))
+          .finally(() => job.step('log', () => 1)),
+      'has stopped its step release',
+    ],
+    [
+      'a refund waits for its next attempt',
+      (job) =>
+        job
+          .step('ship', failing, { attempts: 1 })
+          .catch(() => job.step('refund', failing, { backoff: { delay: '1h' } }))
+          .finally(() => job.step('log', () => 1)),
+      'has stopped its step refund',
+    ],
+    [
+      'a release waits for its next attempt',
+      (job) => job.step('use', () => 1).finally(() => job.step('release', failing, { backoff: { delay: '1h' } })),
+      'has stopped its step release',
+    ],
+  ])('skips no clean-up in silence if %s', async (_, handler, words) => {
+    const { queue, errors } = working(handler);
+    const id = await begin(queue, '');
+
+    expect(await settle(queue.cancel(id, { cleanUp: true }))).toBe(true);
+    await advance(3_000);
+
+    expect(errors.join()).toContain(words);
   });
 
   test('gives the handler the result of a step that ignores it, and a failed refund leaves the job dead', async () => {
