@@ -4,7 +4,10 @@ export interface Letter {
   readonly headers: readonly { readonly key: string; readonly value: string | null }[];
 }
 
-/** Queues leave out the key and the value if the letter would be too large, and so did consumers and stream applications before 0.11.0. */
+/**
+ * Whether the original key and value are missing. Queues omit them if the letter would be too large, and so did consumers and stream
+ * applications before 0.11.0.
+ */
 export function isHollow({ value, headers }: Letter): boolean {
   return value === null && headers.some(({ key }) => omittedHeaders.includes(key));
 }
@@ -12,8 +15,8 @@ export function isHollow({ value, headers }: Letter): boolean {
 const omittedHeaders = ['ottla.consumer.omitted', 'ottla.streams.omitted', '__dlq.errors.omitted'];
 
 /**
- * The letter of a Connect source has the record before its converter and its transformations, and names the topic that it never reached.
- * Only the letter of a sink has an offset, behind the topic. Earlier headers may be those of an earlier failure.
+ * Whether the letter is from a Connect source. It then has the record before its converter and transformations, and names the topic that it
+ * never reached. Only the letter of a sink has an offset header after the topic. Earlier headers may be of an earlier failure.
  */
 function isUnconverted(letter: Letter): boolean {
   const last = fromOrigin(letter);
@@ -35,7 +38,7 @@ function fromOrigin({ headers }: Letter): Letter['headers'] {
 
 const partitionHeaders = ['ottla.consumer.partition', 'ottla.streams.partition', '__connect.errors.partition'];
 
-/** Spring writes the partition as a 32-bit integer, so each character of a header must stand for one byte. */
+/** The partition of the failed record. Spring writes a 32-bit integer, so each character of a header must stand for one byte. */
 export function originalPartitionOf(letter: Letter): number | undefined {
   for (const { key, value } of fromOrigin(letter)) {
     if (partitionHeaders.includes(key) && /^\d+$/.test(value ?? '')) return Number(value);
@@ -47,7 +50,7 @@ export function originalPartitionOf(letter: Letter): number | undefined {
 
 const timestampHeaders = ['ottla.consumer.timestamp', 'ottla.streams.timestamp'];
 
-/** Undefined if the letter does not have it. Connect gives it to the letter itself, and Spring writes a 64-bit integer. */
+/** The timestamp of the failed record, if known. Connect gives it to the letter itself, and Spring writes a 64-bit integer. */
 export function originalTimestampOf(letter: Letter & { readonly timestamp: number }): number | undefined {
   const headers = fromOrigin(letter);
   if (headers[0]?.key === '__connect.errors.topic') return letter.timestamp < 0 ? undefined : letter.timestamp;
@@ -104,7 +107,10 @@ export function requiredOriginOf(record: Letter & { readonly offset: number }): 
   return origin;
 }
 
-/** Any producer can write the headers, and the copy is written with the user's rights. So the user must have seen its topic. */
+/**
+ * The topic to resend to. Throws unless it is in `seen`, the topics that the user was shown. Any producer can write the headers, and the
+ * copy is written with the user's rights.
+ */
 export function seenOriginOf(record: Letter & { readonly offset: number }, seen: readonly string[]): string {
   const origin = requiredOriginOf(record);
   if (!seen.includes(origin)) throw new Error(`the record at offset ${record.offset} names a further topic, ${origin}`);
