@@ -121,6 +121,8 @@ function tableOf(table: Changes): Untyped<Table<unknown, unknown>> {
       const flow = through(table, 'toStream', coalesces ? coalescing(table) : (_task, forward) => forward, keys);
       flow.node.handling = coalesces ? 'keeps' : 'passes';
       flow.node.isCoalescing = coalesces;
+      if (table.origins.some(({ shape, windows }) => windows === undefined && !shape.startsWith('table')))
+        table.graph.runningTotals.add(flow.node);
       return streamOf(flow);
     },
   };

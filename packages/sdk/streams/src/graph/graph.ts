@@ -224,6 +224,8 @@ export class Graph {
   readonly joinedWindows: Map<StoreSpec, readonly StoreSpec[]> = new Map();
   /** The nodes whose results depend on the order in which the records of different partitions come. See `OrderPlan`. */
   readonly needsOrder: Set<Node> = new Set();
+  /** The nodes that turn the changes of an aggregation into a stream. Its values and times depend on the order of the aggregated records. */
+  readonly runningTotals: Set<Node> = new Set();
   /** The sides of the joins of two tables, by key or by a foreign key. */
   readonly joinedTables: Set<Node> = new Set();
   /** The codecs that write. */

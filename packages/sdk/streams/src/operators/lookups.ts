@@ -220,8 +220,8 @@ function joinTableHistory(stream: Flow, table: Changes, joining: Joining): Flow 
     };
   });
   for (const { node } of [rows, records]) node.stores.push(spec);
-  // The versions of a plain table may come in any order. Those of an aggregation depend on the order of its records.
-  if (table.origins.some(({ shape: kind }) => !kind.startsWith('table'))) graph.needsOrder.add(table.node);
+  // The versions of a plain table may come in any order. Those of an aggregation or a filter depend on the order of its records.
+  if (!table.node.stores.some(({ shape: kind }) => kind.startsWith('table'))) graph.needsOrder.add(table.node);
   lateRecords.connect(stream, records.node, joining.late);
   return { ...records, node: graph.add('joined', [rows.node, records.node]), value: undefined };
 }

@@ -3,7 +3,8 @@
  *
  * A join with a table must get its records as one process would read them: by time, and rows first at a tie. For input topics, the task
  * merges its partitions. A repartition topic mixes the records of several writers, and more may be on their way. So its reader sorts
- * them, and waits until all writers have passed them. Only the repartition topics before such a join are sorted.
+ * them, and waits until all writers have passed them. Only the repartition topics before such a join are sorted, and those of
+ * an aggregation whose running totals go into a join or a window.
  */
 import type { Graph, Join, Node, Source, StoreSpec } from '../graph/graph.ts';
 import { type Plan, reachedFrom, type Stage } from '../graph/plan.ts';
@@ -52,7 +53,7 @@ export class OrderPlan {
     const lookups = graph.joins.filter(({ kind }) => kind === 'lookup');
     const halves = graph.joins.map((join) => (join.kind === 'tables' ? this.#pairedOf(join) : []));
     this.paired = new Set(halves.flat());
-    const needing = [...graph.needsOrder, ...[...this.paired].map(({ node }) => node)];
+    const needing = [...graph.needsOrder, ...usedTotalsOf(graph), ...[...this.paired].map(({ node }) => node)];
     const sorted = graph.sourcesOf(needing, 'all').filter(({ topic }) => topic.isInternal);
     const involved = sorted.flatMap((source) => [source, ...this.writersOf(source)]);
     const beside = involved.flatMap((source) => this.#stageOf(source).sources.filter(({ topic }) => !topic.isInternal));
@@ -236,4 +237,12 @@ export class OrderPlan {
     }
     return false;
   }
+}
+
+/** The running totals that go into windows, or into a join that does not turn the waiting off with a `graceMs` of 0. */
+function usedTotalsOf(graph: Graph): Node[] {
+  const joins = graph.joins.filter(({ kind, origins }) => kind !== 'lookup' || origins !== undefined);
+  const windowed = graph.nodes.filter(({ stores }) => stores.some(({ windows }) => windows !== undefined));
+  const before = graph.nodesBefore([...joins.flatMap(({ left, right }) => [left, right]), ...windowed], 'topics');
+  return [...graph.runningTotals].filter((node) => before.has(node));
 }

@@ -401,9 +401,13 @@ export class Task implements TaskContext, Journal {
   #next(): Input | undefined {
     const earliest = this.order === undefined ? this.#earliest() : this.order.next(this.horizonMs);
     const input = earliest && this.#checks.choose(earliest, this.inputs);
-    return input !== undefined && this.calls.length > 0 && this.stage.overtaking.includes(input.source)
-      ? undefined
-      : input;
+    return input !== undefined && this.calls.length > 0 && this.#wouldOvertake(input.source) ? undefined : input;
+  }
+
+  /** The halves of an update run together, so both wait for the calls if one of them must. */
+  #wouldOvertake(source: Source): boolean {
+    const { paired } = this.#times.order;
+    return this.stage.overtaking.some((one) => one === source || (paired.has(one) && paired.has(source)));
   }
 
   #earliest(): Input | undefined {

@@ -11,6 +11,8 @@ test.each([
   ['only one of two merged inputs feeds a loop', 4_307_187],
   ['a join of tables expires a row while a record for it is in a call', 4_307_403],
   ['one half of an update is overdue, and the other one is not the first of its input', 362_193_929],
+  ['the second half of an update changes a row that a record in a call will join', 799_337_298],
+  ['windows of running totals become the rows of a join with a grace', 799_339_085],
 ])('a drawn topology has the results of one process if %s', (_case, number) => {
   expect(simulate(number)).toBe('equal');
 });
