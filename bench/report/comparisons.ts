@@ -465,11 +465,17 @@ export const comparisonGroups: readonly ComparisonGroup[] = [
 ];
 
 /** The rows of the README, beside the worst rates. Each label gets a title that needs no heading above it. */
-export const headlines: Readonly<Record<string, string>> = {
-  'processing with an empty handler, both sync': 'processing jobs, both sync',
-  'idle node: memory': 'server memory with 30 idle queues',
-  'Java producer, 100 partitions, both sync': 'Java producer, 100 partitions, both sync',
-  'production cluster: CPU per record': 'CPU per record, three secured nodes',
-  'failover after a leader is killed': 'failover after a leader is killed',
-  'count by page and minute: rate on a backlog': 'Streams: windowed count',
-};
+export const headlines = {
+  /** Both sides sync as they do by default. These rows come first. */
+  asShipped: {
+    'processing with an empty handler': 'processing jobs',
+    'Java producer, 100 partitions': 'Java producer, 100 partitions',
+    'production cluster: CPU per record': 'CPU per record, three secured nodes',
+    'failover after a leader is killed': 'failover after a leader is killed',
+  },
+  /** The peer is set to sync each write, as Ottla does. */
+  withEqualGuarantees: {
+    'Java producer, 100 partitions, both sync': 'Java producer, 100 partitions, both sync',
+    'idle node: memory': 'server memory with 30 idle queues, both sync',
+  },
+} as const;

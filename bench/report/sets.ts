@@ -37,7 +37,7 @@ const oneNode = ['--vs', 'kafka'];
 const threeNodes = [...oneNode, '--nodes', '3'];
 const threePairs = ['--pairs', '3'];
 
-/** In the order of the run and of the page. The sets of the README come first. */
+/** In the order of the run and of the page. */
 export const publishedSets: readonly PublishedSet[] = [
   {
     name: 'kafka-production',

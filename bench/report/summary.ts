@@ -13,6 +13,8 @@ interface Row {
   readonly ottla: string;
   readonly peer: string;
   readonly ratio: string;
+  /** In a table with several peers, each row names its own. */
+  readonly peerName?: string;
 }
 
 const method = [
@@ -53,8 +55,16 @@ export function summaryPage(sections: readonly Section[]): string {
   ]);
 }
 
-/** Replaces the first table below the heading "Figures". The worst rates are chosen here, so a new measurement cannot hide them. */
+/** Replaces the first table below the heading "Figures". */
 export function withHeadlines(readme: string, sections: readonly Section[]): string {
+  const table = /(?<=^## Figures\n[^|#]*)^(\|.*\n)+/m;
+  if (!table.test(readme)) throw new Error('README.md needs a table below the heading "Figures"');
+  const shown = headlineRows(sections).map(cellsOf);
+  return readme.replace(table, `${markdownTable(['', 'Ottla', 'peer', 'ratio'], shown)}\n`);
+}
+
+/** The rows of the README, in their order. The worst rates are chosen here, so a new measurement cannot hide them. */
+export function headlineRows(sections: readonly Section[]): Row[] {
   const rows = comparisonGroups.flatMap(({ peerName, rows: all }) =>
     all.flatMap((row) => rowOf(row, sections) ?? []).map((row) => ({ ...row, peerName })),
   );
@@ -64,15 +74,15 @@ export function withHeadlines(readme: string, sections: readonly Section[]): str
       .sort((one, other) => Number.parseFloat(one.ratio) - Number.parseFloat(other.ratio))
       .slice(0, 1),
   );
-  const shown = [
-    ...Object.entries(headlines).flatMap(([label, title]) =>
-      rows.filter((row) => row.label === label && !worst.includes(row)).map((row) => cellsOf({ ...row, label: title })),
-    ),
-    ...worst.map((row) => cellsOf({ ...row, label: `worst rate against ${row.peerName}: ${row.label}` })),
+  const titled = (titles: Readonly<Record<string, string>>): Row[] =>
+    Object.entries(titles).flatMap(([label, title]) =>
+      rows.filter((row) => row.label === label && !worst.includes(row)).map((row) => ({ ...row, label: title })),
+    );
+  return [
+    ...titled(headlines.asShipped),
+    ...worst.map((row) => ({ ...row, label: `worst rate against ${row.peerName}: ${row.label}` })),
+    ...titled(headlines.withEqualGuarantees),
   ];
-  const table = /(?<=^## Figures\n[^|#]*)^(\|.*\n)+/m;
-  if (!table.test(readme)) throw new Error('README.md needs a table below the heading "Figures"');
-  return readme.replace(table, `${markdownTable(['', 'Ottla', 'peer', 'ratio'], shown)}\n`);
 }
 
 /** The labels of the rows that the summary expects of this section, and does not find. */
@@ -117,8 +127,7 @@ function rowOf(comparison: Comparison, sections: readonly Section[]): Row | unde
   return { label: comparison.label, unit: comparison.unit, section, ottla, peer, ratio };
 }
 
-/** In a table with several peers, each row names its own. */
-function cellsOf(row: Row & { readonly peerName?: string }): string[] {
+function cellsOf(row: Row): string[] {
   const { label, ottla, peer, unit, peerName } = row;
   const ofPeer = `${median(peer)} ${unit}`;
   return [label, `${median(ottla)} ${unit}`, peerName === undefined ? ofPeer : `${peerName}: ${ofPeer}`, ratioOf(row)];

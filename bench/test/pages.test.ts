@@ -4,7 +4,7 @@ import { comparisonGroups, headlines } from '../report/comparisons.ts';
 import { readSection } from '../report/documents.ts';
 import type { Section } from '../report/section.ts';
 import { publishedSets } from '../report/sets.ts';
-import { missingRows, summaryPage, withHeadlines } from '../report/summary.ts';
+import { headlineRows, missingRows, summaryPage, withHeadlines } from '../report/summary.ts';
 import { tablesPage } from '../report/tables-page.ts';
 
 const readme = '## Figures\n\n| old |\n';
@@ -25,7 +25,7 @@ test('each row of the summary has a label of its own and a published set', () =>
   const labels = rows.map(({ label }) => label);
 
   expect(labels).toEqual([...new Set(labels)]);
-  expect(labels).toEqual(expect.arrayContaining(Object.keys(headlines)));
+  expect(labels).toEqual(expect.arrayContaining(Object.values(headlines).flatMap(Object.keys)));
   expect(publishedSets.map(({ name }) => name)).toEqual(expect.arrayContaining(rows.map(({ scenario }) => scenario)));
 });
 
@@ -56,9 +56,9 @@ test('the README has the titles of its rows, and a rate of records can be the wo
   const written = withHeadlines(readme, [other, { ...other, name: 'kafka-production', tables }]);
 
   expect(written.match(/(?<=^\| )\w.*?(?= \|)/gm)).toEqual([
-    'Java producer, 100 partitions, both sync',
     'CPU per record, three secured nodes',
     'worst rate against Kafka: production cluster: highest sustained rate',
+    'Java producer, 100 partitions, both sync',
   ]);
 });
 
@@ -66,8 +66,8 @@ test.each([
   [
     '0.400',
     [
-      'Java producer, 100 partitions, both sync',
       'worst rate against Kafka: generator writes 16 KiB batches, 100 partitions',
+      'Java producer, 100 partitions, both sync',
     ],
   ],
   ['0.900', ['worst rate against Kafka: Java producer, 100 partitions, both sync']],
@@ -85,6 +85,14 @@ test('the README has the worst rate against BullMQ too', () => {
   const ratiosIn = (text: string, row: RegExp) => [...text.matchAll(row)].map(([, ratio]) => Number(ratio));
   const jobs = ratiosIn(summaryPage(stored), /jobs\/s \| ([\d.]+) /g);
   expect(ratiosIn(written, /worst rate against BullMQ.*jobs\/s \| ([\d.]+) /g)).toEqual([Math.min(...jobs)]);
+});
+
+test('the README has at most eight rows, all from one machine and one version of Node', () => {
+  const rows = headlineRows(publishedSets.flatMap(({ name }) => readSection(name) ?? []));
+
+  const origins = rows.map(({ section }) => `${section.name}: ${section.machine}`).join('\n');
+  expect(rows.length).toBeLessThanOrEqual(8);
+  expect(new Set(rows.map(({ section }) => section.machine)).size, `measure these together:\n${origins}`).toBe(1);
 });
 
 test('a ratio is the quotient of the figures beside it, with the range of the pairs', () => {
