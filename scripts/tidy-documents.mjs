@@ -3,9 +3,9 @@ import { posix } from 'node:path';
 
 const readmeWordsMax = 1000;
 /** For guides and operations together. */
-const guidesMax = { pages: 100, words: 90_000, warnings: 40 };
+const guidesMax = { pages: 100, words: 90_000 };
 /** For guides, operations and the reference. */
-const manualWordsMax = 240_000;
+const manualMax = { words: 240_000, warnings: 25 };
 /** The site has room for this many characters on a desktop: see `docs/.vitepress/theme/style.css`. */
 const sampleColumnsMax = 120;
 
@@ -28,15 +28,15 @@ function* lengths({ pages, read }) {
   const count = (paths, pattern) => paths.reduce((sum, path) => sum + (read(path).match(pattern)?.length ?? 0), 0);
   const wordsOf = (paths) => count(paths, /\S+/g);
   const guides = pages.filter((path) => /^docs\/(guides|operations)\//.test(path));
-  const reference = pages.filter((path) => path.startsWith('docs/reference/'));
-  const warnings = count(guides, /^ *> \[!(WARNING|CAUTION)\]/gm);
+  const manual = [...guides, ...pages.filter((path) => path.startsWith('docs/reference/'))];
+  const warnings = count(manual, /^ *> \[!(WARNING|CAUTION)\]/gm);
   const location = 'docs/guides and docs/operations';
   const rules = [
     ['README.md', wordsOf(['README.md']), 'words', readmeWordsMax, 'move details to docs/'],
     [location, guides.length, 'pages', guidesMax.pages, 'merge pages by task'],
     [location, wordsOf(guides), 'words', guidesMax.words, 'move rare cases to the reference'],
-    [location, warnings, 'warning boxes', guidesMax.warnings, 'keep a box only for lost data or open access'],
-    ['the manual', wordsOf([...guides, ...reference]), 'words', manualWordsMax, 'cut what repeats another page'],
+    ['the manual', warnings, 'warning boxes', manualMax.warnings, 'keep a box only for lost data or open access'],
+    ['the manual', wordsOf(manual), 'words', manualMax.words, 'cut what repeats another page'],
   ];
   for (const [name, found, unit, most, advice] of rules)
     if (found > most) yield `${name}: ${found} ${unit}, at most ${most}; ${advice}`;
