@@ -92,10 +92,11 @@ test('the guide works as printed, and the index equals the table after kills and
   const stopChanging = keepChanging(postgres);
   await untilProgress(search);
   await first.end('SIGKILL');
-  const third = start();
   await untilProgress(search);
   await search.kill();
   await search.start();
+  // A start while the server is away is rejected, like a wrong URL.
+  const third = start();
   await untilProgress(search);
   await second.end('SIGKILL');
   await untilProgress(search);
