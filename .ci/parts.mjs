@@ -172,7 +172,8 @@ const furtherParts = [
   simulation('site-mistakes', '1-300'),
   simulation('transactions', '1-4'),
   simulation('schemas', '1-4'),
-  simulation('queues', '1-16'),
+  // In that seed, a stored batch gets errors while later ones are acknowledged.
+  simulation('queues', '1-16', [809568683]),
   // The second seed is for FAULT-906.
   part(
     'simulate-voters',

@@ -17,6 +17,7 @@ interface Identity {
   readonly producerId: number;
   readonly producerEpoch: number;
   readonly sequences: Map<PartitionKey, number>;
+  readonly batchCounts: Map<PartitionKey, number>;
   /** Numbers the producer ids of this client from 1. The history treats each as a separate producer. */
   readonly life: number;
 }
@@ -24,6 +25,8 @@ interface Identity {
 interface Outstanding {
   readonly operation: SendOperation;
   readonly batch: Uint8Array;
+  /** Numbers the batches of its partition from 0. */
+  readonly index: number;
   attempts: number;
 }
 
@@ -56,19 +59,28 @@ export class IdempotentProducer extends BaseActor {
     this.#identityCount += 1;
     this.note(`has producer id ${producerId}:${producerEpoch}`);
     this.context.history.grants.push({ producer: this.name, producerId, producerEpoch });
-    return { producerId, producerEpoch, sequences: new Map(), life: this.#identityCount };
+    return { producerId, producerEpoch, sequences: new Map(), batchCounts: new Map(), life: this.#identityCount };
   }
 
-  /** Adds new batches up to a random number in flight. */
+  /**
+   * Adds new batches up to a random number in flight. Like Kafka, a broker promises to recognise only a producer's last five batches. If
+   * batch 0 is stored but gets an error, while 1 to 4 are acknowledged, batch 5 must wait, or the retry of batch 0 is out of order.
+   */
   #addBatches(identity: Identity): void {
     const depth = this.random.between(1, batchesInFlightMax);
     const { keys } = this.context.catalog;
-    while (this.#outstanding.length < depth && keys.length > 0) this.#outstanding.push(this.#newBatch(identity, keys));
+    while (this.#outstanding.length < depth && keys.length > 0) {
+      const key = this.random.pick(keys);
+      const index = identity.batchCounts.get(key) ?? 0;
+      const oldest = this.#outstanding.find(({ operation }) => operation.key === key);
+      if (oldest !== undefined && index - oldest.index >= batchesInFlightMax) return;
+      identity.batchCounts.set(key, index + 1);
+      this.#outstanding.push({ ...this.#newBatch(identity, key), index, attempts: 0 });
+    }
   }
 
-  #newBatch(identity: Identity, keys: readonly PartitionKey[]): Outstanding {
+  #newBatch(identity: Identity, key: PartitionKey): Pick<Outstanding, 'operation' | 'batch'> {
     const { swarm, history, clock, tools } = this.context;
-    const key = this.random.pick(keys);
     const count = this.random.between(1, swarm.batchRecordsMax);
     const values = Array.from({ length: count }, () => `${this.name}:${this.#serial++}`);
     const baseSequence = identity.sequences.get(key) ?? 0;
@@ -95,7 +107,7 @@ export class IdempotentProducer extends BaseActor {
       idempotent: true,
       values,
     });
-    return { operation, batch, attempts: 0 };
+    return { operation, batch };
   }
 
   /** Sends all unacknowledged batches in order, and handles all responses. */
