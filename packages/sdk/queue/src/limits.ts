@@ -69,7 +69,7 @@ export const missingCodecDelayMs = 5_000;
 export const completionCallsMax = 100;
 /** Bytes of the JSON of a step's result, a signal's value or a child's result. Above, a handler that reads the result fails, unless that is a string, and `signal` rejects. */
 export const stepValueBytesMax = 900_000;
-/** Characters of the strings above `stepValueBytesMax` that one step, or one call of `children`, returns. Above, the call throws. */
+/** Characters of the strings above `stepValueBytesMax` that the steps and children of one job return. Above, the job fails permanently. */
 export const longStringsCharsMax = 256_000_000;
 /** Characters of the name of a step or a signal, and of a signal's id. Above, the job fails permanently, and `signal` rejects. */
 export const stepNameCharsMax = 256;

@@ -4,7 +4,7 @@
  * A result that nobody uses must not fail its job. For a large object, the handler gets a proxy that throws when it is read. A proxy for a
  * string would give wrong results in silence, because it cannot intercept `typeof` or `===`. So the string itself must come back.
  */
-import { longStringsCharsMax, stepValueBytesMax } from '../limits.ts';
+import { stepValueBytesMax } from '../limits.ts';
 import type { LongString, LostPart } from './entries.ts';
 import type { Journal } from './journal.ts';
 import { type KeptResult, unreadablePart } from './kept-results.ts';
@@ -22,17 +22,19 @@ export async function writeLongString(journal: Journal, runId: string, { lost, t
     await journal.send(keyOf(runId, string), JSON.stringify([start, text.slice(start, start + sliceChars)]));
 }
 
-/** The strings of these results, by their ids. A string is missing if its records are incomplete, or if all together exceed the limit. */
+/** The long strings among the results with these lost parts. */
+export function longStringsOf(results: readonly (readonly LostPart[] | undefined)[]): LongString[] {
+  return results.flatMap((lost) => unreadablePart(lost)?.string ?? []);
+}
+
+/** The texts of these strings, by their ids. A text is missing if its records are incomplete. */
 export async function readLongStrings(
   journal: Journal,
   runId: string,
-  results: readonly (readonly LostPart[] | undefined)[],
+  strings: readonly LongString[],
 ): Promise<ReadonlyMap<string, string>> {
   const texts = new Map<string, string>();
-  let roomChars = longStringsCharsMax;
-  for (const string of results.flatMap((lost) => unreadablePart(lost)?.string ?? [])) {
-    roomChars -= string.chars;
-    if (roomChars < 0) break;
+  for (const string of strings) {
     let text = '';
     for await (const { value } of journal.read(keyOf(runId, string))) {
       const [start, slice] = JSON.parse(value) as [number, string];

@@ -77,7 +77,7 @@ export async function findSilentChildren(parent: Parent, name: string, child: nu
       for (let id = children.ids[index]; id !== undefined; id = job?.duplicateOf)
         job = await jobs.get(id, { record: false });
     } catch (error) {
-      // If the topic was made beforehand, the group comes with the first worker, which then runs the child.
+      // The topic was made beforehand, or only the group was deleted. The next worker creates the group, and then runs the child.
       if (hasError(error, 'GROUP_ID_NOT_FOUND')) return false;
       if (!hasError(error, 'UNKNOWN_TOPIC_OR_PARTITION')) throw error;
       job = undefined;

@@ -11,7 +11,8 @@ import {
   warnOnce,
 } from '@ottla/client-core';
 import type { HeldJob } from '../delivery/held-job.ts';
-import { readLongStrings } from '../journal/long-strings.ts';
+import { longStringsOf, readLongStrings } from '../journal/long-strings.ts';
+import { longStringsCharsMax } from '../limits.ts';
 import type { Duration } from '../options/duration.ts';
 import type { StepOptions, StepSettings } from '../options/step-settings.ts';
 import { nameArgument } from '../records/step-values.ts';
@@ -80,6 +81,8 @@ export class HandlerCalls {
   readonly #settlers = new Map<string, Settlers | undefined>();
   /** The calls with an outcome, the next one last. */
   readonly #ready: (Outcome & { readonly call: Call })[] = [];
+  /** The characters of the long strings that the handler has got. Each replay gets them all, and may keep them in memory. */
+  #longStringChars = 0;
 
   constructor(parts: HandlerParts, host: CallHost) {
     this.#parts = parts;
@@ -132,7 +135,14 @@ export class HandlerCalls {
     const next = this.#ready.pop();
     if (next === undefined) return;
     const { call, entry, order } = next;
-    const strings = await readLongStrings(log.journal, log.runId, lostPartsOf(log.state, entry));
+    const longStrings = longStringsOf(lostPartsOf(log.state, entry));
+    for (const { chars } of longStrings) this.#longStringChars += chars;
+    if (this.#longStringChars > longStringsCharsMax) {
+      const message = `the long strings that the job's steps and children have returned exceed ${longStringsCharsMax} characters together; store large values elsewhere, and return their addresses from a call with a new name`;
+      this.#host.refuse(call.name, new InvalidOptionError(message));
+      return;
+    }
+    const strings = await readLongStrings(log.journal, log.runId, longStrings);
     if (this.state !== 'running') return;
     const { resolve, reject } = this.#settlers.get(call.name) as Settlers;
     this.#settlers.set(call.name, undefined);

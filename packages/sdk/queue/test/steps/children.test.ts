@@ -191,3 +191,15 @@ test('a parent fails once the queue of its children is deleted', async () => {
 
   await expect(settle(queue.result(id))).rejects.toThrow('job 0-0 of jobs: its queue was deleted');
 });
+
+test('after the group of its children is deleted, a parent gets their results from the next worker', async () => {
+  const parts = queueOf();
+  const { queue } = working((job) => job.children('parts', parts, jobsOf(['a', 'b'])));
+  const id = await begin(queue, '');
+
+  await settle(admin.deleteGroups(['jobs']));
+  await advance(30_000);
+  queueOf().work((job) => job.data);
+
+  expect(await settle(queue.result(id))).toEqual(['a', 'b']);
+});

@@ -1,6 +1,10 @@
 /** Results that the journal cannot hold in full. */
+import { serdes } from '@ottla/client-core';
+import { KeyedTopic } from '@ottla/keys';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { admin, queueOf, settle, stop } from '../virtual-queues.ts';
+import { longStringsCharsMax } from '../../src/limits.ts';
+import { runIdOf } from '../../src/records/step-values.ts';
+import { admin, connection, kept, queueOf, settle, stop } from '../virtual-queues.ts';
 import { begin, range, run, startWithSteps, working } from './step-queues.ts';
 
 beforeEach(() => startWithSteps());
@@ -83,4 +87,27 @@ test('a string whose first slice is lost kills its job, and the step is not repe
 
   await expect(settle(queue.result(id))).rejects.toThrow('Its work is done, and is not repeated');
   expect(calls).toBe(1);
+});
+
+test('the long strings of all steps share one limit, and no catch sees it', async () => {
+  let name = 'second';
+  const { queue } = working(async (job) => {
+    await job.step('first', () => text);
+    await job.sleep('replay', '5s');
+    return job.step(name, () => 'address').catch(() => 'caught');
+  });
+  const id = await begin(queue, '');
+  // The entry claims a string that is just within the limit. Storing one would take too long.
+  const lost = [{ path: [], reason: 'too large', string: { id: 'a', chars: longStringsCharsMax } }];
+  const entry = { type: 'done', name: 'second', kind: 'step', startedMs: 0, finishedMs: 0, version: 0, lost };
+  const journal = kept(new KeyedTopic('runs.steps', { ...connection(), serde: serdes.string }));
+  const runId = runIdOf(await settle(admin.queues.jobs('runs', 'runs').life()), id);
+  const expected = (await settle(journal.last(runId)))?.position ?? null;
+
+  await settle(journal.append(runId, [{ value: JSON.stringify(entry) }], { expected }));
+
+  await expect(settle(queue.result(id))).rejects.toThrow(/step second is refused: .* 256000000 characters together/);
+  name = 'third';
+  await settle(queue.redrive(id));
+  expect(await settle(queue.result(id))).toBe('address');
 });
