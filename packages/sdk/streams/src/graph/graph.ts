@@ -139,6 +139,8 @@ export interface TaskContext {
   /** Logs an event once for each `in`. */
   warnOnce(event: string, fields: Readonly<Record<'in' | 'reason' | 'remedy', string>>): void;
   graceOf(spec: StoreSpec): number;
+  /** As in `OrderPlan`. */
+  runsAhead(node: Node, other: Node): boolean;
   /** A key of a topic in `Graph.sampled`. Undefined while that topic is empty. */
   sampleOf(source: Source): unknown;
   store(spec: StoreSpec): Store;

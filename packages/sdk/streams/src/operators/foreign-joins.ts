@@ -142,7 +142,7 @@ function respond(left: Changes, right: Changes, exchange: Exchange): void {
   const subscriptions = internalSource(graph, requests, right.key);
   const subscribed = graph.add('respond to a subscription', [subscriptions], (task) => {
     const checkMiss = rowMissCheck(task, right, name);
-    const expire = right.expirerIn?.(task);
+    const expire = right.expirerIn?.(task, subscriptions);
     const [store, notify] = [task.store(spec), notifierIn(task)];
     const read = readerOf(task, right, exchange.isDelayed ? store : undefined);
     const write = task.writerTo(responses, left.key, anyValue);

@@ -54,8 +54,8 @@ export function joinTables(left: Changes, right: Changes, kind: JoinKind, join: 
     expirerIn:
       expirers.length === 0
         ? undefined
-        : (task) => {
-            const all = expirers.map((expirerIn) => expirerIn(task));
+        : (task, cause) => {
+            const all = expirers.map((expirerIn) => expirerIn(task, cause));
             return (key, atMs) => {
               for (const expire of all) expire(key, atMs);
             };
@@ -119,7 +119,7 @@ function collector(
   { left, right, name, isRow, rowOf, sendsOld }: TableJoining,
 ): (side: number, key: unknown, timestamp: number, old: unknown) => void {
   const readers = [left.readerIn(task), right.readerIn(task)] as const;
-  const expirers = [right.expirerIn?.(task), left.expirerIn?.(task)] as const;
+  const expirers = [right.expirerIn?.(task, left.node), left.expirerIn?.(task, right.node)] as const;
   const missChecks = [rowMissCheck(task, left, name), rowMissCheck(task, right, name)] as const;
   const hasWindows = left.origins[0]?.windows !== undefined;
   const idOf = (key: unknown): string => {

@@ -13,8 +13,8 @@ export interface Changes extends Flow {
   /** The stores from which the rows are computed. */
   readonly origins: readonly StoreSpec[];
   readonly readerIn: (task: TaskContext) => RowReader;
-  /** Set if rows expire. The function removes the row of a key if it has expired by a time, and passes that change on. */
-  readonly expirerIn?: ((task: TaskContext) => (key: unknown, atMs: number) => void) | undefined;
+  /** Set if rows expire. The function removes the row of a key if it has expired by the time of a record of `cause`, and passes that change on. */
+  readonly expirerIn?: ((task: TaskContext, cause: Node) => (key: unknown, atMs: number) => void) | undefined;
   /** Set if each row expires this long after its time. */
   readonly ttlMs?: number | undefined;
   /** Asks for the previous value with each change. */
@@ -170,6 +170,9 @@ export function storedTable(
   };
   if (historyMs !== undefined) keepVersions(false);
   flow.graph.runAhead.set(spec, (holdMs) => keepVersions(true, holdMs));
+  // A record of 10:05 that runs ahead must not remove a row which this table's record of 10:01, or a join at that time, still needs.
+  const expirerIn: Changes['expirerIn'] = (task, cause) =>
+    task.runsAhead(cause, result.node) ? () => undefined : (key, atMs) => void rowsIn.get(task)?.idAt(key, atMs);
   return {
     ...result,
     value: storing.value,
@@ -190,7 +193,7 @@ export function storedTable(
       };
     },
     ttlMs,
-    expirerIn: ttlMs === undefined ? undefined : (task) => (key, atMs) => void rowsIn.get(task)?.idAt(key, atMs),
+    expirerIn: ttlMs === undefined ? undefined : expirerIn,
   };
 }
 

@@ -105,6 +105,11 @@ export class OrderPlan {
     return this.#stageOf(source).sources.filter((other) => this.sources.has(other) && this.#depthOf(other) >= depth);
   }
 
+  /** Whether the records of a node need not wait for all earlier records of another node, because those come through a loop. */
+  runsAhead(node: Node, other: Node): boolean {
+    return Math.max(...this.#depthsAt([node])) > Math.min(...this.#depthsAt([other]));
+  }
+
   #holdingBefore({ left }: Join): Node[] {
     return [...this.#graph.nodesBefore([left], 'topics')].filter(
       ({ stores, isCoalescing }) =>
@@ -120,7 +125,7 @@ export class OrderPlan {
         0,
       );
       for (const spec of origins) {
-        const isDeeper = Math.max(...this.#depthsAt(this.#graph.nodesOf(spec))) > Math.min(...this.#depthsAt([left]));
+        const isDeeper = this.#graph.nodesOf(spec).some((node) => this.runsAhead(node, left));
         if (nodes.length > 0) tables.set(spec, Math.max(holdMs, tables.get(spec) ?? 0));
         else if (isDeeper) tables.set(spec, tables.get(spec));
       }

@@ -281,6 +281,10 @@ export class Task implements TaskContext, Journal {
     return this.#setup.plan.graceOf(spec);
   }
 
+  runsAhead(node: Node, other: Node): boolean {
+    return this.#times.order.runsAhead(node, other);
+  }
+
   sampleOf(source: Source): unknown {
     return this.#setup.plan.samples.get(source);
   }
