@@ -315,10 +315,16 @@ export function mappedRows(table: Changes, map: (key: unknown, value: unknown) =
 
 /**
  * The rows of a joined table may depend on the order of records from several partitions, as after `selectKey` and `toTable`. The result of
- * a join by a foreign key does not, and sorting its responses would only delay a chain of such joins.
+ * a join by a foreign key does not, and sorting its responses would only delay a chain of such joins. But a table that
+ * is built from a stream may lie between the two, as with `toTable` before `groupBy`.
  */
 export function orderRowsOf({ graph, node, origins }: Changes): void {
   graph.joinedTables.add(node);
   const isForeign = graph.sourcesOf([node], 'all').some(({ topic }) => topic.isAddressed === true);
   if (!isForeign || origins.some(({ shape }) => shape.startsWith('table'))) graph.needsOrder.add(node);
+  for (const earlier of graph.nodesBefore([node], 'topics'))
+    if (earlier.stores.some(({ shape }) => shapesFromStreams.test(shape))) graph.needsOrder.add(earlier);
 }
+
+/** The shapes of the tables whose rows depend on the order of a stream's records. */
+const shapesFromStreams = /^(table|reduce|aggregate)( with expiry)?$/;

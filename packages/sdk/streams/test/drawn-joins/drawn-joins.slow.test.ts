@@ -14,6 +14,7 @@ test.each([
   ['the second half of an update changes a row that a record in a call will join', 799_337_298],
   ['windows of running totals become the rows of a join with a grace', 799_339_085],
   ['a table that feeds a loop is joined with the expiring table behind it', 831_705_956],
+  ['a re-keyed table lies between a join by a foreign key and a regrouped table', 657_406_767],
 ])('a drawn topology has the results of one process if %s', (_case, number) => {
   expect(simulate(number)).toBe('equal');
 });
