@@ -21,6 +21,8 @@ export interface Capture {
   readonly peakMiB: number;
   readonly delayMs: number;
   readonly delayP99Ms: number;
+  /** The CPU of the node during the live traffic, in percent of a core. */
+  readonly nodePercent: number;
   readonly gapMs: number;
   /** The events that were published twice. */
   readonly repeats: number;
@@ -67,7 +69,7 @@ async function runLive(
   { name, liveSeconds, start }: CapturePlan,
   orders: Orders,
   engine: Engine,
-): Promise<Pick<Capture, 'delayMs' | 'delayP99Ms' | 'gapMs'>> {
+): Promise<Pick<Capture, 'delayMs' | 'delayP99Ms' | 'nodePercent' | 'gapMs'>> {
   await using session = await setup.server.session();
   await using consumer = orders.consumerAt(await orders.count());
   const sentMs = new Map<number, number>();
@@ -94,7 +96,11 @@ async function runLive(
   });
   try {
     const warmMs = performance.now() + 500 * liveSeconds;
+    await engine.until('the first live rows', () => since(warmMs).length > 0);
+    const { pid } = setup.node.process;
+    const before = { ms: performance.now(), cpuSeconds: cpuSecondsOf(pid) };
     await engine.until('the live rows', () => since(warmMs + 1_000 * liveSeconds).length > 0);
+    const nodePercent = (1e5 * (cpuSecondsOf(pid) - before.cpuSeconds)) / (performance.now() - before.ms);
     const delays = since(warmMs).map((one) => one.arrivedMs - one.sentMs);
     await kill(engine);
     const killedMs = performance.now();
@@ -104,7 +110,7 @@ async function runLive(
       await successor.until('all live rows', () => arrivals.size === sentMs.size);
       return (since(killedMs)[0]?.arrivedMs ?? Number.NaN) - killedMs;
     });
-    return { delayMs: percentileOf(delays, 50), delayP99Ms: percentileOf(delays, 99), gapMs };
+    return { delayMs: percentileOf(delays, 50), delayP99Ms: percentileOf(delays, 99), nodePercent, gapMs };
   } finally {
     isReading = false;
     await Promise.all([stop(), reading]);

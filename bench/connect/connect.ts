@@ -91,8 +91,9 @@ async function compareSources(
     ...beside('CPU per change', 'µs', 'cpuUs'),
     ...beside('peak memory', 'MiB', 'peakMiB', '<= 0.3'),
     { name: 'peak memory, Ottla to a tenth of the rows', unit: 'times', value: spreadOf([growth]), wanted: '<= 1.2' },
-    ...beside('live delay, p50', 'ms', 'delayMs'),
+    ...beside('live delay, p50', 'ms', 'delayMs', '<= 0.7'),
     ...beside('live delay, p99', 'ms', 'delayP99Ms'),
+    ...beside('CPU of the node with live traffic', '% of a core', 'nodePercent'),
     ...beside('gap after a kill', 'ms', 'gapMs'),
     { name: 'repeats after a kill, Debezium', unit: 'events', value: spreadOf(theirs.map(({ repeats }) => repeats)) },
   ];

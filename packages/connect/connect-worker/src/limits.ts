@@ -36,13 +36,16 @@ export const rememberedSkipsMax = 10_000;
 export const missedWarningMs: number = 7 * 86_400_000;
 /** Milliseconds between two checks for new topics, if whole topics of a pattern are shared among tasks. */
 export const topicListMs = 5_000;
-/** Milliseconds from one transaction of a source to the next, unless its queue is full. */
-export const transactionGapMs = 25;
+/**
+ * Milliseconds from the start of a source's transaction to the next, unless its queue is full: `min` plus one for each record, up to `max`.
+ * So 100 changes a second are published one by one, and 1,000 a second cost the node only 40 transactions.
+ */
+export const transactionGapMs = { min: 6, max: 25 } as const;
 /** Milliseconds that a source waits before keys with a new schema, so that they get a later timestamp. A timer may fire one early. */
 export const keyChangePauseMs = 2;
 /** Milliseconds for which a transaction stays open for batches that continue. Then it is committed, before its timeout. */
 export const transactionOpenMsMax = 45_000;
-/** Milliseconds between two polls of a source that has nothing new. */
+/** Milliseconds from the start of a poll that brings nothing new to the start of the next one. */
 export const idlePauseMs = 20;
 /** Milliseconds for a task to finish its work when it is stopped. Then it is aborted, and its next start repeats that work. */
 export const taskStopMsMax = 10_000;

@@ -1,6 +1,6 @@
 /** The queue between a connection, which pushes changes, and the task, which takes them in batches. */
 import type { Timers } from '@ottla/base';
-import { batchBytesMax, quietMsMax } from './limits.ts';
+import { batchBytesMax, changeWaitMsMax, quietMsMax } from './limits.ts';
 
 interface Flow {
   pause(): void;
@@ -17,7 +17,8 @@ export class Inbox<Item> {
   #bytes = 0;
   #failure: { readonly error: unknown } | undefined;
   #isEnded = false;
-  #waitsUntilFull = false;
+  #hasChanges = false;
+  /** Ends the wait of `take` if its condition holds. */
   #wake: (() => void) | undefined;
 
   constructor(flow: Flow, timers: Timers, rowsMax: number) {
@@ -35,13 +36,15 @@ export class Inbox<Item> {
     return this.#isEnded && this.#items.length === 0;
   }
 
-  push(item: Item, rows: number, bytes: number): void {
+  /** `isChange` is false for an item that gives no record, such as a keep-alive. */
+  push(item: Item, rows: number, bytes: number, isChange = true): void {
     if (this.#failure !== undefined) return;
     this.#items.push(item);
     this.#rows += rows;
     this.#bytes += bytes;
+    this.#hasChanges ||= isChange;
     if (this.isFull) this.#flow.pause();
-    if (this.isFull || !this.#waitsUntilFull) this.#wake?.();
+    this.#wake?.();
   }
 
   end(): void {
@@ -72,24 +75,40 @@ export class Inbox<Item> {
     return kept;
   }
 
-  /** Waits a while for the first item or, with `untilFull`, for a whole batch. */
+  /**
+   * Waits a while for the first item or, with `untilFull`, for a whole batch. Items without a change wait briefly for one, because the
+   * worker pauses after an empty batch. PostgreSQL sends a keep-alive after each transaction, and the next change would meet that pause.
+   */
   async take(untilFull = false): Promise<Item[]> {
-    this.#waitsUntilFull = untilFull;
-    if ((untilFull ? !this.isFull : this.#items.length === 0) && this.#failure === undefined && !this.#isEnded) {
-      await new Promise<void>((resolve) => {
-        const wake = (): void => {
-          this.#wake = undefined;
-          timer.cancel();
-          resolve();
-        };
-        const timer = this.#timers.after(quietMsMax, wake);
-        this.#wake = wake;
-      });
-    }
+    await this.#waitUntil(() => !untilFull && this.#items.length > 0, quietMsMax);
+    if (this.#items.length > 0) await this.#waitUntil(() => this.#hasChanges, changeWaitMsMax);
+    return this.takeNow();
+  }
+
+  /** Like `take`, without a wait. */
+  takeNow(): Item[] {
     const [items, wasFull] = [this.#items, this.isFull];
     if (items.length === 0 && this.#failure !== undefined) throw this.#failure.error;
     [this.#items, this.#rows, this.#bytes] = [[], 0, 0];
+    this.#hasChanges = false;
     if (wasFull) this.#flow.resume();
     return items;
+  }
+
+  /** Also resolves when no more items can come, and after `timeoutMs`. */
+  async #waitUntil(condition: () => boolean, timeoutMs: number): Promise<void> {
+    const isOver = (): boolean => condition() || this.isFull || this.#failure !== undefined || this.#isEnded;
+    if (isOver()) return;
+    await new Promise<void>((resolve) => {
+      const end = (): void => {
+        this.#wake = undefined;
+        timer.cancel();
+        resolve();
+      };
+      const timer = this.#timers.after(timeoutMs, end);
+      this.#wake = () => {
+        if (isOver()) end();
+      };
+    });
   }
 }

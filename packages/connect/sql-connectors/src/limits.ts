@@ -4,6 +4,8 @@
 export const batchBytesMax: number = 2 * 1024 * 1024;
 /** A `poll` without new rows returns after this time. */
 export const quietMsMax = 500;
+/** A `poll` that has read only messages without changes waits this long for a change. It is the worker's pause after an empty batch. */
+export const changeWaitMsMax = 20;
 /** The wait for a logged commit to become visible, before its large values are read. Then its table counts as differing from its topic. */
 export const unseenCommitMsMax = 5_000;
 /** Then a connection attempt fails. */

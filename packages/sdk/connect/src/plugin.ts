@@ -171,7 +171,7 @@ export interface SnapshotProgress {
 export interface SourceTask {
   /**
    * The next batch; it may wait until there is one. The worker calls it again only when it has room, and never twice at
-   * once. An empty batch makes the worker pause briefly.
+   * once. If a call returns an empty batch at once, the worker pauses briefly.
    */
   poll(): Promise<SourceBatch>;
   /** The topics that earlier tasks may have written, by their names before the transforms. The worker watches them while they are idle too. */

@@ -149,12 +149,14 @@ class SourceFlow {
 
   async #read(source: SourceTask, topics: SourceTopics): Promise<boolean> {
     const { run } = this.#parts;
+    const { clock, timers } = run.context;
     const isReading = (): boolean => this.#isReading && !run.context.signal.aborted;
     while (isReading()) {
       if (this.#queue.bytes >= run.spec.runtime.memory.share.queueBytes || this.#queue.isClosed) {
         await this.#waitForChange();
         continue;
       }
+      const polledAtMs = clock.monotonicMs();
       const batch = await run.retrying(() => source.poll());
       const records = isReading() ? await this.#convert(batch.records, topics) : [];
       if (!isReading()) break;
@@ -162,8 +164,9 @@ class SourceFlow {
       this.#queue.topicRecords.push(...changes.records);
       const isNew = this.#enqueue({ ...batch, positions: [...(batch.positions ?? []), ...changes.positions] }, records);
       if (batch.done === true) return true;
+      const pauseMs = isNew ? 0 : polledAtMs + idlePauseMs - clock.monotonicMs();
       // The writer's responses need a turn of the event loop, also if the source never waits.
-      await (isNew ? new Promise<void>((resolve) => run.context.timers.soon(resolve)) : run.context.sleep(idlePauseMs));
+      await (pauseMs > 0 ? run.context.sleep(pauseMs) : new Promise<void>((resolve) => timers.soon(resolve)));
     }
     return false;
   }
@@ -274,10 +277,11 @@ class SourceFlow {
         continue;
       }
       startMs = clock.monotonicMs();
+      const nextStartMs = startMs + gapMsAfter(this.#queue.records.length);
       const acknowledgements = await producer.transaction((open) => this.#send(open, startMs + transactionOpenMsMax));
       if (acknowledgements === undefined) return;
       for (const acknowledge of acknowledgements) if (!run.context.signal.aborted) await acknowledge();
-      const gapMs = startMs + transactionGapMs - clock.monotonicMs();
+      const gapMs = nextStartMs - clock.monotonicMs();
       const hasTime = gapMs > 0 && this.#isReading && !this.#queue.isClosed;
       if (hasTime && this.#queue.bytes < run.spec.runtime.memory.share.queueBytes / 4) await run.context.sleep(gapMs);
     }
@@ -331,4 +335,10 @@ class SourceFlow {
   #notifyChange(): void {
     for (const resolve of this.#waiting.splice(0)) resolve();
   }
+}
+
+/** A transaction without records stores only positions. No reader waits for those, so it is followed by the longest gap. */
+function gapMsAfter(recordCount: number): number {
+  const { min, max } = transactionGapMs;
+  return recordCount === 0 ? max : Math.min(min + recordCount, max);
 }

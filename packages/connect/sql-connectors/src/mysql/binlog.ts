@@ -43,7 +43,8 @@ export async function openBinlog(database: MySql, start: BinlogStart, context: P
     const receive = (event: Buffer): void => {
       for (const entry of events.entriesOf(event))
         for (const one of commits.add(entry))
-          inbox.push(one, one.kind === 'rows' ? 1 : 0, 100 + (one.kind === 'rows' ? one.images.length : 0));
+          if (one.kind === 'rows') inbox.push(one, 1, 100 + one.images.length);
+          else inbox.push(one, 0, 100, one.kind !== 'boundary' && one.kind !== 'skipped');
     };
     connection.stream(requestOf(start, isMariaDb), receive, (error) => inbox.fail(explained(error, start)));
     return { inbox, receivedEnd: () => events.end, close: () => connection.close() };

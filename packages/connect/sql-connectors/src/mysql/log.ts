@@ -186,8 +186,9 @@ export class MySqlLog implements ChangeLog {
   async read(waits: boolean): Promise<Change[]> {
     this.#mayMoveStart = false;
     this.#binlog ??= await this.#open(undefined);
-    if (this.#pendingEntries.length === 0 && (waits || !this.#binlog.inbox.isEmpty))
-      this.#pendingEntries = (await this.#binlog.inbox.take()).reverse();
+    const { inbox } = this.#binlog;
+    if (this.#pendingEntries.length === 0)
+      this.#pendingEntries = (waits ? await inbox.take() : inbox.takeNow()).reverse();
     const changes: Change[] = [];
     for (let bytes = 0; changes.length < this.#options.rowsMax && bytes < batchBytesMax; ) {
       const entry = this.#pendingEntries.pop();

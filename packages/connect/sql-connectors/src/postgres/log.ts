@@ -179,7 +179,7 @@ export class PostgresLog implements ChangeLog {
     this.#replication ??= await this.#startReplication();
     const changes: Change[] = [];
     const { inbox } = this.#replication;
-    for (const message of waits || !inbox.isEmpty ? await inbox.take() : []) {
+    for (const message of waits ? await inbox.take() : inbox.takeNow()) {
       if (this.#history?.isReached(message) === true) this.#history = undefined;
       // The server describes a table only once.
       if (this.#history !== undefined && message.kind !== 'relation') continue;

@@ -71,7 +71,7 @@ export class Replication implements pg.Submittable {
       const message = decodeFrame(chunk);
       if (message === undefined) return;
       if (message.kind === 'keepAlive' && message.wantsReply) this.#sendStatus(false);
-      this.inbox.push(message, 1, chunk.length);
+      this.inbox.push(message, 1, chunk.length, message.kind === 'row' || message.kind === 'truncate');
     } catch (error) {
       this.handleError(error);
     }
