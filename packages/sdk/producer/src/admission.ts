@@ -10,8 +10,10 @@ import { copyRecordBytes, type PreparedRecord } from './prepare.ts';
 /** Why a record was not added to a batch. Undefined: it was added, or it has failed permanently. */
 export type Obstacle = 'room' | 'metadata' | undefined;
 
+/** Successive records of one call for one topic. They began to wait together, so they share a timer. */
 interface Waiting {
-  readonly prepared: PreparedRecord;
+  /** Never empty. */
+  readonly records: PreparedRecord[];
   readonly owner: RecordOwner;
   readonly timer: Timer;
 }
@@ -47,12 +49,18 @@ export class Admission {
     const queue = this.#waiting.get(prepared.topic);
     if (queue === undefined && this.#admit(prepared, owner) === undefined) return;
     copyRecordBytes(prepared);
+    const last = queue?.at(-1);
+    if (last?.owner === owner) {
+      last.records.push(prepared);
+      return;
+    }
+    const { topic } = prepared;
     const waiting: Waiting = {
-      prepared,
+      records: [prepared],
       owner,
-      timer: this.#parts.timers.after(this.#parts.maxBlockMs, () => this.#expire(waiting)),
+      timer: this.#parts.timers.after(this.#parts.maxBlockMs, () => this.#expire(topic, waiting)),
     };
-    if (queue === undefined) this.#waiting.set(prepared.topic, [waiting]);
+    if (queue === undefined) this.#waiting.set(topic, [waiting]);
     else queue.push(waiting);
   }
 
@@ -68,8 +76,12 @@ export class Admission {
   retry(): void {
     for (const [topic, queue] of this.#waiting) {
       let admitted = 0;
-      for (const { prepared, owner, timer } of queue) {
-        if (this.#admit(prepared, owner) !== undefined) break;
+      for (const { records, owner, timer } of queue) {
+        const blocked = records.findIndex((prepared) => this.#admit(prepared, owner) !== undefined);
+        if (blocked >= 0) {
+          records.splice(0, blocked);
+          break;
+        }
         timer.cancel();
         admitted += 1;
       }
@@ -83,10 +95,7 @@ export class Admission {
   close(error: OttlaClientError): void {
     const all = [...this.#waiting.values()].flat();
     this.#waiting.clear();
-    for (const { owner, timer } of all) {
-      timer.cancel();
-      owner.failed(error);
-    }
+    for (const waiting of all) fail(waiting, error);
     this.#notify();
   }
 
@@ -96,14 +105,13 @@ export class Admission {
     return undefined;
   }
 
-  #expire(waiting: Waiting): void {
-    const { topic } = waiting.prepared;
+  #expire(topic: string, waiting: Waiting): void {
     const queue = this.#waiting.get(topic) ?? [];
     const at = queue.indexOf(waiting);
     if (at < 0) return;
     queue.splice(at, 1);
     if (queue.length === 0) this.#waiting.delete(topic);
-    waiting.owner.failed(this.#parts.expired(topic));
+    fail(waiting, this.#parts.expired(topic));
     this.#notify();
   }
 
@@ -113,4 +121,10 @@ export class Admission {
     this.#ready = [];
     for (const resolve of ready) resolve();
   }
+}
+
+/** The owner counts the results of its records, so it gets the error once for each. */
+function fail({ records, owner, timer }: Waiting, error: OttlaClientError): void {
+  timer.cancel();
+  for (let left = records.length; left > 0; left -= 1) owner.failed(error);
 }
