@@ -1,5 +1,6 @@
 export * from './build/record-batch-builder.ts';
 export { type BatchProducer, noProducer, setBatchProducer } from './build/write-batch-header.ts';
+export { writeCharacters } from './build/write-record.ts';
 export * from './control/control-batch.ts';
 export * from './control/control-record.ts';
 export { hashKey, keyHashWords } from './encoding/key-hash.ts';

@@ -29,5 +29,6 @@ export type { SendOptions } from './outbox-sends.ts';
 export * from './partitioner.ts';
 export * from './producer.ts';
 export * from './record.ts';
+export { binarySerializer } from './text.ts';
 export * from './transaction-pool.ts';
 export type { Transaction } from './transactions/transaction.ts';

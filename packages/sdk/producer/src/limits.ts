@@ -27,6 +27,8 @@ export const commitVisibilityMsMax = 10_000;
 /** Milliseconds for which a refusal in the metadata of a topic fails its records. Above: the cluster is asked again first. */
 export const topicProblemAgeMsMax = 100;
 
+/** The longest ASCII string that is written straight into its batch. For a longer one, the test for ASCII costs more than a copy. */
+export const keptTextLengthMax = 128;
 /** Bytes of a block of memory that the encoded strings of several records share. When it is full, the next one is allocated. */
 export const textBlockBytes: number = 64 * 1024;
 

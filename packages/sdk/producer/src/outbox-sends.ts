@@ -3,6 +3,7 @@ import { type AbortOptions, hasDatabase, InvalidOptionError, outboxOf, outboxQue
 import type { ProducerSettings } from './options.ts';
 import { copyRecordBytes, type PreparedRecord } from './prepare.ts';
 import type { RecordMetadata, SentMany } from './record.ts';
+import { bytesOfData } from './text.ts';
 
 /** The options of `send` and `sendMany`. */
 export interface SendOptions extends AbortOptions {
@@ -48,8 +49,13 @@ export class OutboxSends {
     // The signal may have been aborted while a serializer loaded its schema.
     options.signal?.throwIfAborted();
     records.forEach(copyRecordBytes);
+    const rows = records.map(({ topic, partition, record }) => ({
+      topic,
+      partition,
+      record: { ...record, key: bytesOfData(record.key), value: bytesOfData(record.value) },
+    }));
     const queue = options[outboxQueueKey];
-    await outboxOf(shared).insert(options.db, records, queue ? { queue } : { createsTopic: allowAutoTopicCreation });
+    await outboxOf(shared).insert(options.db, rows, queue ? { queue } : { createsTopic: allowAutoTopicCreation });
     return { stored: [], error: undefined };
   }
 }

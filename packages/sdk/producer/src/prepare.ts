@@ -11,15 +11,16 @@ import {
   serializeAndCopy,
   shown,
 } from '@ottla/client-core';
-import { type NewRecord, noHeaders, type RecordHeader, TIMESTAMP_MS_MAX } from '@ottla/record-batch';
-import { packedTextLengthMax, recordOverheadBytesMax, spareTextBlocksMax, textBlockBytes } from './limits.ts';
+import { type NewRecord, noHeaders, type RecordData, type RecordHeader, TIMESTAMP_MS_MAX } from '@ottla/record-batch';
+import { recordOverheadBytesMax } from './limits.ts';
 import { type AnyHeaders, type ProducerRecord, type Receipt, receiptKey } from './record.ts';
+import { BinarySerializer } from './text.ts';
 
 /** A serialized record with its topic and partition. */
 export interface PreparedRecord {
   readonly topic: string;
   readonly partition: number | undefined;
-  record: NewRecord;
+  record: NewRecord<RecordData>;
   readonly receipt?: Receipt | undefined;
   /** After its abort, the record is not added to a batch any more. */
   readonly signal?: AbortSignal | undefined;
@@ -33,7 +34,6 @@ export interface Preparing<Key, Value> {
 }
 
 const encoder = new TextEncoder();
-const utf8BytesPerUnitMax = 3;
 /** Shared contexts for serializers that ignore headers, so that no context is allocated for each record. */
 const keyContextWithoutHeaders: SerializerContext = { part: 'key', headers: [] };
 const valueContextWithoutHeaders: SerializerContext = { part: 'value', headers: [] };
@@ -84,7 +84,7 @@ export function prepare<Key, Value>(
     headers ? { part: 'value', headers } : valueContextWithoutHeaders,
   );
   const checked = headers?.map((header) => headerOf([header.key, header.value], topic));
-  const record: NewRecord = { key, value, timestampMs, headers: checked ?? given };
+  const record: NewRecord<RecordData> = { key, value, timestampMs, headers: checked ?? given };
   checkSize(record, topic, how.recordBytesMax);
   return { topic, partition, record, receipt: input[receiptKey], signal };
 }
@@ -104,7 +104,8 @@ export function prepareAll<Key, Value>(
 }
 
 export function isCustomSerializer(serializer: object | undefined): boolean {
-  return serializer !== undefined && !Object.values<object>(serdes).includes(serializer);
+  if (serializer === undefined || serializer instanceof BinarySerializer) return false;
+  return !Object.values<object>(serdes).includes(serializer);
 }
 
 /** If both serializers are custom, makes the key's copy its output, because the value may be written into the same buffer next. */
@@ -131,46 +132,11 @@ export function copyRecordBytes(prepared: PreparedRecord): void {
     headers.length === 0
       ? headers
       : headers.map((one) => ({ key: one.key, value: one.value && Buffer.from(one.value) }));
-  prepared.record = { key: key && Buffer.from(key), value: value && Buffer.from(value), timestampMs, headers: copied };
+  prepared.record = { key: copyOf(key), value: copyOf(value), timestampMs, headers: copied };
 }
 
-/** The default serializer: strings are encoded as UTF-8, bytes stay unchanged. */
-export const plainSerializer: Serializer<unknown> = {
-  serialize: (value) => {
-    if (typeof value === 'string') return encoder.encode(value);
-    if (isBytes(value)) return value;
-    throw new TypeError(`it is ${shown(value)}; without a serializer only text and bytes can be sent`);
-  },
-};
-
-/**
- * Like `plainSerializer`, but short strings share blocks of memory, because an allocation for each is a large part of a send.
- * Like the buffers of the application, the bytes are valid until `send` returns.
- *
- * Full blocks are used again. As garbage outside the heap, they can make V8 run a full collection for every 10 MB of text.
- */
-export function packingSerializer(): Serializer<unknown> {
-  let block: Uint8Array = new Uint8Array(0);
-  let used = 0;
-  const spare: Uint8Array[] = [];
-  const keep = (full: Uint8Array): void => {
-    if (full.length > 0 && spare.length < spareTextBlocksMax) spare.push(full);
-  };
-  return {
-    serialize: (value, topic) => {
-      if (typeof value !== 'string' || value.length > packedTextLengthMax)
-        return plainSerializer.serialize(value, topic);
-      if (block.length - used < value.length * utf8BytesPerUnitMax) {
-        // oxlint-disable-next-line ottla/contained-callbacks -- `keep` cannot throw
-        void Promise.resolve(block).then(keep);
-        block = spare.pop() ?? new Uint8Array(textBlockBytes);
-        used = 0;
-      }
-      const at = used;
-      used += encoder.encodeInto(value, block.subarray(at)).written;
-      return block.subarray(at, used);
-    },
-  };
+function copyOf(data: RecordData | null): RecordData | null {
+  return data === null || typeof data === 'string' ? data : Buffer.from(data);
 }
 
 function serialized<Data>(
@@ -178,7 +144,7 @@ function serialized<Data>(
   data: Data | null,
   topic: string,
   context: SerializerContext,
-): Uint8Array | null {
+): RecordData | null {
   if (data === null) return null;
   const { part } = context;
   let bytes: unknown;
@@ -189,6 +155,7 @@ function serialized<Data>(
       cause,
     });
   }
+  if (typeof bytes === 'string' && serializer instanceof BinarySerializer) return bytes;
   if (bytes === null || isBytes(bytes)) return bytes;
   throw new SerializationError(
     `the serializer returned ${shown(bytes)} for the ${part} of a record for ${topic}; it returns a Uint8Array or null, not a promise`,
@@ -221,9 +188,9 @@ function pairsOf(input: unknown, topic: string): readonly unknown[] {
   );
 }
 
-function checkSize({ key, value, headers }: NewRecord, topic: string, bytesMax: number): void {
+function checkSize({ key, value, headers = noHeaders }: NewRecord<RecordData>, topic: string, bytesMax: number): void {
   let bytes = recordOverheadBytesMax + (key?.length ?? 0) + (value?.length ?? 0);
-  for (const header of headers ?? []) bytes += header.key.length * 3 + (header.value?.length ?? 0);
+  if (headers.length > 0) for (const header of headers) bytes += header.key.length * 3 + (header.value?.length ?? 0);
   if (bytes <= bytesMax) return;
   throw new SerializationError(
     `a record for ${topic} has about ${bytes} bytes, more than maxRequestSize (${bytesMax}); send smaller ones, or raise that option of the producer or queue. In client.transaction, the option of connect applies`,

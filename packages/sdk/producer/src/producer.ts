@@ -15,6 +15,7 @@ import {
   listArgument,
   MetadataView,
   platformOf,
+  type Serializer,
   serdeFor,
   Tracing,
   timeoutArgument,
@@ -37,8 +38,6 @@ import {
   keySerializerBeside,
   type PreparedRecord,
   type Preparing,
-  packingSerializer,
-  plainSerializer,
   prepare,
   prepareAll,
 } from './prepare.ts';
@@ -47,6 +46,7 @@ import { SendChecks } from './send-checks.ts';
 import { Sender } from './sending/sender.ts';
 import { unreachableOf } from './sending/unreachable.ts';
 import { SerializerLoads } from './serializer-loads.ts';
+import { borrowedBytesOf, plainSerializer, TextPacker } from './text.ts';
 import { sendManyTraced, sendTraced } from './traced-sends.ts';
 import type { Transaction } from './transactions/transaction.ts';
 import { Transactions } from './transactions/transactions.ts';
@@ -119,17 +119,21 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     });
     this.#partitioner = options.partitioner ?? new DefaultPartitioner(platform.randomness);
     this.#outbox = new OutboxSends(settings, options.partitioner !== undefined);
+    const mayLoad = keySerializer?.loadToSerialize !== undefined || valueSerializer?.loadToSerialize !== undefined;
     // A partitioner of the user sees the bytes, and may expect that they fill their `buffer`.
-    const plain = options.partitioner === undefined ? packingSerializer() : plainSerializer;
+    const packer = options.partitioner === undefined ? new TextPacker() : undefined;
+    // While a key waits for its schema, `serdes.json` encodes the value at the call. Its replacement would need a snapshot instead.
+    const fastest = <Data>(given: Serializer<Data> | undefined): Serializer<Data> =>
+      given !== undefined && mayLoad ? given : (packer?.replace(given ?? plainSerializer) ?? given ?? plainSerializer);
     this.#preparing = {
-      keySerializer: keySerializerBeside(keySerializer, valueSerializer) ?? plain,
-      valueSerializer: valueSerializer ?? plain,
+      keySerializer: fastest(keySerializerBeside(keySerializer, valueSerializer)),
+      valueSerializer: fastest(valueSerializer),
       recordBytesMax: settings.maxRequestSize,
       hasCustomSerializer: [keySerializer, valueSerializer].some(isCustomSerializer),
     };
-    if (keySerializer?.loadToSerialize !== undefined || valueSerializer?.loadToSerialize !== undefined)
+    if (mayLoad)
       this.#loads = new SerializerLoads(
-        { ...this.#preparing, keySerializer: keySerializer ?? plain },
+        { ...this.#preparing, keySerializer: fastest(keySerializer) },
         settings,
         platform,
       );
@@ -348,7 +352,9 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> {
     }
     const partitionCount = view.partitions.length;
     const { led } = view;
-    const { key, value } = record;
+    // Only the default partitioner meets binary strings. It keeps no key, and needs only the length of a value.
+    const key = partition === undefined ? borrowedBytesOf(record.key) : null;
+    const value = record.value as Uint8Array | null;
     const { hasOpenBatch } = this.#accumulator;
     const chosen = partition ?? this.#choose({ topic, key, value, partitionCount, led, hasOpenBatch }, owner);
     if (chosen === undefined) return undefined;

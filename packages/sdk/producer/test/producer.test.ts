@@ -45,7 +45,7 @@ describe('a producer', () => {
 
   it('stores strings of any length and script unchanged, also if they wait for metadata', async () => {
     const { producer, time, leader } = await start();
-    const lengths = [0, 1, 1_365, 2_048, 4_096, 4_097];
+    const lengths = [0, 1, 16, 17, 128, 129, 1_365, 2_048, 4_096, 4_097];
     const texts = values(4).flatMap(() => ['a', 'é', '€', '😀'].flatMap((one) => lengths.map((n) => one.repeat(n))));
 
     await time.settle(sendAll(producer, [...texts, 'half \ud83d']));

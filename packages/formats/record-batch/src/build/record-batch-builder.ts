@@ -8,10 +8,10 @@ import { assert, type BufferPool, CodecId, type Compression, type Crc32c, type O
 import { varintBytes } from '../encoding/varint.ts';
 import { AttributeBit, BatchField, batchHeaderBytes } from '../layout.ts';
 import { BATCH_BYTES_MAX, TIMESTAMP_MS_MAX } from '../limits.ts';
-import type { NewRecord } from '../record.ts';
+import type { NewRecord, RecordData } from '../record.ts';
 import { GrowableBytes } from './growable-bytes.ts';
 import { type BatchHeader, type BatchProducer, noProducer, writeBatchHeader } from './write-batch-header.ts';
-import { recordBodyBytes, writeRecord } from './write-record.ts';
+import { type BinaryWriter, recordBodyBytes, writeRecord } from './write-record.ts';
 
 /** The properties of a batch that are known before its first record. */
 export interface RecordBatchOptions {
@@ -23,6 +23,8 @@ export interface RecordBatchOptions {
   readonly expectedBytes?: number;
   /** The pool for the batch's memory. `release` returns it. Default: new memory. */
   readonly buffers?: BufferPool | undefined;
+  /** Copies keys and values that are binary strings. Default: `writeCharacters`. */
+  readonly writeBinary?: BinaryWriter;
   /** Default: none. May also be set later with `setProducer`. */
   readonly producer?: BatchProducer;
   /** Default: false. */
@@ -67,14 +69,14 @@ export class RecordBatchBuilder {
   }
 
   /** Appends a record, or returns false if the batch is full. An empty batch accepts any record below 2 GiB. */
-  tryAppend(record: NewRecord): boolean {
+  tryAppend(record: NewRecord<RecordData>): boolean {
     assert(!this.#built, 'records are appended before the batch is built');
     assert(isTimestamp(record.timestampMs), 'a timestamp is an integer of milliseconds from -1 to TIMESTAMP_MS_MAX');
     const base = this.#baseTimestampMs ?? record.timestampMs;
     const positioned = { record, offsetDelta: this.#count, timestampDelta: record.timestampMs - base };
     const bodyBytes = recordBodyBytes(positioned);
     if (!this.#hasRoom(varintBytes(bodyBytes) + bodyBytes)) return false;
-    writeRecord(this.#target, positioned, bodyBytes);
+    writeRecord(this.#target, positioned, bodyBytes, this.#options.writeBinary);
     this.#baseTimestampMs = base;
     this.#maxTimestampMs = Math.max(this.#maxTimestampMs, record.timestampMs);
     this.#count += 1;

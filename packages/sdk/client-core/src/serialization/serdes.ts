@@ -29,7 +29,7 @@ const bytes: Serde<Uint8Array | null> = {
  * that JSON cannot hold, such as a `Set` or NaN, causes an error with its path.
  */
 const json: Serde<unknown> = {
-  ...immediateSerializer((value) => (value === undefined ? null : bytesOfJson(jsonOf(value)))),
+  ...immediateSerializer((value) => (value === undefined ? null : bytesOfJson(jsonTextOf(value)))),
   deserialize: (value) => (value === null ? undefined : readJson(decoder.decode(value))),
 };
 
@@ -72,7 +72,7 @@ function ofType<Value>(value: Value, type: 'string' | 'number' | 'bigint'): Valu
 }
 
 /** The JSON text of a value. Throws for a function or a symbol, which has none. */
-function jsonOf(value: unknown): string {
+export function jsonTextOf(value: unknown): string {
   const text = writeJson(value);
   if (text !== undefined) return text;
   throw new TypeError(`it is ${shown(value)}, which JSON cannot hold`);
@@ -81,7 +81,7 @@ function jsonOf(value: unknown): string {
 let jsonBuffer: Uint8Array | undefined;
 
 /** Encodes short text in a reused buffer, since `encode` reads it twice to measure it. A UTF-16 unit takes up to three bytes. */
-function bytesOfJson(text: string): Uint8Array {
+export function bytesOfJson(text: string): Uint8Array {
   if (3 * text.length > jsonBufferBytes) return encoder.encode(text);
   jsonBuffer ??= new Uint8Array(jsonBufferBytes);
   return jsonBuffer.slice(0, encoder.encodeInto(text, jsonBuffer).written);

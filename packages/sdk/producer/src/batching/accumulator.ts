@@ -1,7 +1,8 @@
 /** Collects records in batches, with one open batch for each partition, and counts their memory. */
 import type { CodecId, Compression } from '@ottla/base';
 import type { ClientPlatform } from '@ottla/client-core';
-import { type NewRecord, RecordBatchBuilder } from '@ottla/record-batch';
+import { type NewRecord, RecordBatchBuilder, type RecordData } from '@ottla/record-batch';
+import { writeBinary } from '../text.ts';
 import { PartitionQueue } from './partition-queue.ts';
 import { PendingBatch } from './pending-batch.ts';
 import { splitBatch } from './split.ts';
@@ -68,7 +69,7 @@ export class Accumulator {
   readonly hasOpenBatch = (topic: string, partition: number): boolean =>
     this.#queues.get(topic)?.[partition]?.open !== undefined;
 
-  append(topic: string, partition: number, record: NewRecord): Appended {
+  append(topic: string, partition: number, record: NewRecord<RecordData>): Appended {
     const queue = this.queueOf(topic, partition);
     const before = queue.open;
     const bytesBefore = before?.builder.estimatedSizeBytes ?? 0;
@@ -122,6 +123,7 @@ export class Accumulator {
       transactional: transactionalId !== undefined,
       expectedBytes: Math.min(Math.ceil(expectedBytes), batchBytesMax),
       buffers: this.#platform.buffers,
+      writeBinary,
     });
     const createdAtMs = this.#platform.clock.monotonicMs();
     return new PendingBatch({ topic, partition, createdAtMs, order: this.#order++ }, builder);

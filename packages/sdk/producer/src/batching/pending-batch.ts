@@ -2,7 +2,7 @@
 
 import { type TopicLife } from '@ottla/base';
 import type { OttlaClientError } from '@ottla/client-core';
-import type { BatchProducer, NewRecord, RecordBatchBuilder } from '@ottla/record-batch';
+import type { BatchProducer, NewRecord, RecordBatchBuilder, RecordData } from '@ottla/record-batch';
 import { type Receipt } from '../record.ts';
 
 /** The position of a stored batch. */
@@ -88,7 +88,7 @@ export class PendingBatch {
   }
 
   /** Appends a record, or returns false if the batch is full. */
-  tryAppend(record: NewRecord): boolean {
+  tryAppend(record: NewRecord<RecordData>): boolean {
     if (this.closed) return false;
     if (this.builder.tryAppend(record)) return true;
     this.closed = true;
