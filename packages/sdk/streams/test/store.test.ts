@@ -6,9 +6,9 @@ import fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { anyValue } from '../src/encoding/codec.ts';
 import { entriesEnd } from '../src/encoding/ids.ts';
-import { indexedIdBytes } from '../src/limits.ts';
+import { cachedEntryBytes, indexedIdBytes } from '../src/limits.ts';
 import { openDiskStorage } from '../src/main.ts';
-import { memoryStorage } from '../src/state/storage.ts';
+import { memoryStorage, type StorePartition } from '../src/state/storage.ts';
 import { Store } from '../src/state/store.ts';
 import { Timeline } from '../src/state/timeline.ts';
 import { seeded } from './simulation.ts';
@@ -129,3 +129,42 @@ test('a timeline with an index finds the same entries as one without, over resta
 
   expect(found).toBeGreaterThan(5_000);
 });
+
+test.each([{ undo: undefined }, { undo: [] }])(
+  'a store that began empty reads nothing until its cache drops an entry (undo: $undo)',
+  ({ undo }) => {
+    const storePartition = memoryStorage('one').storePartition('a');
+    const reads: string[] = [];
+    const counting: StorePartition = {
+      checkpoint: undefined,
+      get isEmpty() {
+        return storePartition.isEmpty;
+      },
+      get: (id) => {
+        if (id < entriesEnd) reads.push(id);
+        return storePartition.get(id);
+      },
+      range: (...range) => storePartition.range(...range),
+      write: (...changes) => storePartition.write(...changes),
+      clear: () => storePartition.clear(),
+      shrink: () => storePartition.shrink(),
+    };
+    const journal = { undo, recordBytesMax: 1_000, horizonMs: 0, changed: 0, unsentBytes: 0 };
+    const valuesIn = (from: Store): unknown[] => ['put', 'kept', 'deleted', 'new'].map((id) => from.get(id)?.value);
+    const values = [{ a: 1 }, 2, undefined, undefined];
+    const store = new Store(counting, anyValue, journal);
+    store.put('put', { a: 1 }, 0);
+    store.keep('kept', 2, 0);
+    store.put('deleted', 3, 0);
+    counting.write(store.takeChanges(), undefined);
+    store.delete('deleted');
+    counting.write(store.takeChanges(), undefined);
+
+    store.trim(100_000);
+    expect([valuesIn(store), reads]).toEqual([values, []]);
+
+    store.trim(cachedEntryBytes * 1.5);
+    expect(valuesIn(store)).toEqual(values);
+    expect(valuesIn(new Store(counting, anyValue, journal))).toEqual(values);
+  },
+);

@@ -97,6 +97,11 @@ export class Store {
   /** No item of the queue is before this id, which has this time. */
   #dueFrom = dueStart;
   #dueMs = -Infinity;
+  /**
+   * Whether `#slots` has every entry, so that an id which it lacks needs no read of the store partition. That holds from an empty store
+   * partition until `trim` drops a slot. The items of the queue are not covered.
+   */
+  #isFullyCached: boolean;
   /** The moving mean of the size of read and written entries. */
   #entryBytes = 0;
 
@@ -104,6 +109,7 @@ export class Store {
     this.#storePartition = storePartition;
     this.#codec = codec;
     this.#journal = journal;
+    this.#isFullyCached = storePartition.isEmpty;
     this.#storedClock = storePartition.get(clockId) ?? this.#clock();
     this.#timeMs = timeAt(this.#storedClock, 0);
     this.#recordTimeMs = timeAt(this.#storedClock, timeChars);
@@ -155,6 +161,7 @@ export class Store {
   get(id: string): Entry | undefined {
     let slot = this.#slots.get(id);
     if (slot === undefined) {
+      if (this.#isCachedIfPresent(id)) return undefined;
       slot = new Slot(id, this.#codec, this.#storePartition.get(id));
       this.#slots.set(id, slot);
       if (slot.stored !== undefined) this.#measure(slot);
@@ -244,8 +251,8 @@ export class Store {
       slot.isChanged = false;
       slot.mayBeShelved = slot.stored !== undefined;
       // The store partition has all that an entry without an object has.
-      if (slot.object === undefined) this.#slots.delete(slot.id);
-      else this.#measure(slot);
+      if (slot.object !== undefined || (slot.isPresent && this.#isCachedIfPresent(slot.id))) this.#measure(slot);
+      else this.#slots.delete(slot.id);
     }
     this.#changed = [];
     this.#sorted = undefined;
@@ -260,11 +267,16 @@ export class Store {
     this.cacheBytes = cacheBytes;
     // An object takes about twice the memory of its packed form.
     const entriesMax = cacheBytes / (cachedEntryBytes + 3 * this.#entryBytes);
+    if (this.#slots.size > entriesMax) this.#isFullyCached = false;
     if (this.#slots.size > 2 * entriesMax) this.#slots.clear();
     for (const id of this.#slots.keys()) {
       if (this.#slots.size <= entriesMax) return;
       this.#slots.delete(id);
     }
+  }
+
+  #isCachedIfPresent(id: string): boolean {
+    return this.#isFullyCached && id < entriesEnd;
   }
 
   #dueAt(id: string, dueMs: number): void {
@@ -325,8 +337,9 @@ export class Store {
     let slot = this.#slots.get(id);
     const { undo } = this.#journal;
     if (slot === undefined) {
-      slot = new Slot(id, this.#codec, undo === undefined ? undefined : this.#storePartition.get(id));
-      slot.mayBeShelved ||= undo === undefined;
+      const isAbsent = this.#isCachedIfPresent(id);
+      slot = new Slot(id, this.#codec, isAbsent || undo === undefined ? undefined : this.#storePartition.get(id));
+      slot.mayBeShelved ||= !isAbsent && undo === undefined;
       this.#slots.set(id, slot);
     }
     if (undo !== undefined) undo.push(restorerOf(slot));
