@@ -16,7 +16,7 @@ import type { InputTopic, OutputTopic } from './dsl/options.ts';
 import { graphOf, type Topology } from './dsl/topology.ts';
 import type { WindowedTable } from './dsl/types.ts';
 import { type Header, headersOf } from './encoding/codec.ts';
-import { bufferOf } from './encoding/ids.ts';
+import { bufferOf, bytesOfData } from './encoding/ids.ts';
 import { invalidTopology } from './errors.ts';
 import { checkedNumber, type StoreSpec } from './graph/graph.ts';
 import { hasNewMatch, matchPatterns } from './graph/patterns.ts';
@@ -318,7 +318,9 @@ export class TestDriver {
   }
 
   #deliver(output: OutputRecord, isReadable: boolean): void {
-    const { topic, key, value, timestamp = this.#wallMs } = output;
+    const { topic, timestamp = this.#wallMs } = output;
+    const key = bytesOfData(output.key);
+    const value = bytesOfData(output.value);
     const count = this.#partitionsOf(topic);
     const partition = output.partition ?? (key === null ? 0 : partitionOfKey(key, count));
     if (partition >= count) throw invalidTopology(`topic ${topic} has no partition ${partition}; raise partitions`);

@@ -1,6 +1,7 @@
 /** The tasks of an application with topics in memory. A seed decides who runs, fetches, commits, crashes and hears of the others. */
 import { partitionOfKey } from '@ottla/client-core';
 import { graphOf } from '../src/dsl/topology.ts';
+import { bytesOfData } from '../src/encoding/ids.ts';
 import type { Stage } from '../src/graph/plan.ts';
 import type { Topology } from '../src/index.ts';
 import { repartitionLagMax } from '../src/limits.ts';
@@ -106,7 +107,9 @@ export class Simulation {
     return this.#logs.get(id)!;
   }
 
-  append({ topic, key, value, timestamp = 0, partition, headers = [] }: OutputRecord): void {
+  append({ topic, timestamp = 0, partition, headers = [], ...data }: OutputRecord): void {
+    const key = bytesOfData(data.key);
+    const value = bytesOfData(data.value);
     const log = this.log(topic, partition ?? partitionOfKey(key!, this.#partitionsOf(topic)));
     this.#setup.plan.sample(topic, key);
     log.push({

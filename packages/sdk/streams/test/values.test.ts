@@ -3,6 +3,7 @@ import { serdes } from '@ottla/client-core';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { anyValue, codecOf, plainOutput } from '../src/encoding/codec.ts';
+import { bytesOfData } from '../src/encoding/ids.ts';
 import { InternalKeys } from '../src/encoding/keys.ts';
 import { jsonTopic, TestDriver, Topology } from '../src/index.ts';
 import { textsOf } from './texts.ts';
@@ -39,7 +40,7 @@ test('each generated value comes back exactly', () => {
   fc.assert(
     fc.property(values, (value) => {
       expect(anyValue.unpack(anyValue.pack(value))).toStrictEqual(value);
-      expect(anyValue.decode(anyValue.encode(value))).toStrictEqual(value);
+      expect(anyValue.decode(bytesOfData(anyValue.encode(value)))).toStrictEqual(value);
     }),
     runs,
   );
@@ -51,7 +52,7 @@ test('plain data is stored and sent as the UTF-8 of its JSON', () => {
 
   for (const codec of [anyValue, plainOutput, codecOf(serdes.json, 'orders', 'value')]) {
     expect(Buffer.from(codec.pack(value), 'latin1')).toEqual(json);
-    expect(Buffer.from(codec.encode(value) ?? [])).toEqual(json);
+    expect(Buffer.from(bytesOfData(codec.encode(value)) ?? [])).toEqual(json);
   }
 });
 

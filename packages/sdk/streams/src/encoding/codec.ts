@@ -17,9 +17,9 @@ import {
   binaryOf,
   binaryOfText,
   bufferOfBinary,
-  bytesOf,
-  bytesOfText,
+  dataOfText,
   isAscii,
+  type RecordData,
   shortChars,
   textOfBinary,
   textOfBytes,
@@ -53,7 +53,7 @@ export interface Codec {
   readonly serde: Serde<unknown> | undefined;
   /** Whether `encode` may change the headers. */
   readonly writesHeaders: boolean;
-  encode(value: unknown, headers?: Header[], onLoss?: LossListener): Uint8Array | null;
+  encode(value: unknown, headers?: Header[], onLoss?: LossListener): RecordData | null;
   decode(bytes: Uint8Array | null, headers?: readonly Header[]): unknown;
   /** The bytes of `encode` as a binary string. */
   pack(value: unknown, onLoss?: LossListener): string;
@@ -93,9 +93,10 @@ export function codecOf(serde: Serde<unknown>, topic: string, part: 'key' | 'val
     });
     return {
       ...general,
-      encode: (value) => bytesOfText(jsonOf(value, part)),
+      encode: (value) => dataOfText(jsonOf(value, part)),
       pack: (value) => (value === undefined ? general.pack(value) : binaryOfText(jsonOf(value, part))),
       decode: (bytes) => (bytes === null ? decode(bytes) : reader.read(bytes)),
+      unpack: (packed) => (isAscii(packed) ? readJson(packed) : general.unpack(packed)),
     };
   }
   if (format !== 'string') return general;
@@ -108,7 +109,7 @@ export function codecOf(serde: Serde<unknown>, topic: string, part: 'key' | 'val
   };
   return {
     ...general,
-    encode: (value) => (typeof value === 'string' ? bytesOfText(value) : encode(checked(value))),
+    encode: (value) => (typeof value === 'string' ? dataOfText(value) : encode(checked(value))),
     decode: (bytes) => {
       if (bytes === null) return null;
       const binary = bytes.length > shortChars ? undefined : binaryOf(bytes);
@@ -122,7 +123,7 @@ export function codecOf(serde: Serde<unknown>, topic: string, part: 'key' | 'val
 /** Internal values: JSON if that loses nothing, else the format of `structuredClone`, which begins with the byte 0xff. */
 export const anyValue: Codec = {
   ...packing('any', packValue, unpackValue),
-  encode: (value, _headers, onLoss) => (isJson(value) ? bytesOfText(JSON.stringify(value)) : cloneBytes(value, onLoss)),
+  encode: (value, _headers, onLoss) => (isJson(value) ? dataOfText(JSON.stringify(value)) : cloneBytes(value, onLoss)),
   decode: (bytes) => (bytes === null ? null : decodeValue(bytes)),
 };
 
@@ -136,10 +137,10 @@ export function anyValueOfTopic(): Codec {
 export const plainOutput: Codec = {
   ...anyValue,
   encode: (value) => {
-    if (typeof value === 'string') return bytesOfText(value);
+    if (typeof value === 'string') return dataOfText(value);
     if (isBytes(value)) return copyBytes(value);
-    if (typeof value === 'bigint') return bytesOfText(String(value));
-    return bytesOfText(jsonOf(value, 'value'));
+    if (typeof value === 'bigint') return dataOfText(String(value));
+    return dataOfText(jsonOf(value, 'value'));
   },
 };
 
@@ -152,7 +153,7 @@ export function partitionsAlike(one: Codec, other: Codec): boolean {
 function packing(format: string, pack: Codec['pack'], unpack: Codec['unpack']): Codec {
   return {
     ...{ format, serde: undefined, writesHeaders: false, pack, unpack },
-    encode: (value) => bytesOf(pack(value)),
+    encode: (value) => pack(value),
     decode: (bytes) => (bytes === null ? null : unpack(binaryOf(bytes))),
   };
 }

@@ -16,6 +16,11 @@ const beyondAscii = /[\u0080-\uffff]/;
 /** Up to these lengths, a loop is faster than a call of native code. */
 export const shortChars = 12;
 const copiedChars = 24;
+/** Up to this length, a test for ASCII costs less than encoding the text. */
+const testedChars = 128;
+
+/** A key or value for the producer: bytes, or a binary string. */
+export type RecordData = Uint8Array | string;
 
 export function bufferOf(bytes: Uint8Array): Buffer {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -24,7 +29,16 @@ export function bufferOf(bytes: Uint8Array): Buffer {
 export function binaryOf(bytes: Uint8Array): string {
   if (bytes.length > shortChars) return native.latin1Slice.call(bytes, 0, bytes.length);
   let binary = '';
-  for (let index = 0; index < bytes.length; index += 1) binary += String.fromCharCode(bytes[index] as number);
+  let at = 0;
+  // Each `+=` copies the string, so four characters are added at a time.
+  for (; at + 4 <= bytes.length; at += 4)
+    binary += String.fromCharCode(
+      bytes[at] as number,
+      bytes[at + 1] as number,
+      bytes[at + 2] as number,
+      bytes[at + 3] as number,
+    );
+  for (; at < bytes.length; at += 1) binary += String.fromCharCode(bytes[at] as number);
   return binary;
 }
 
@@ -57,8 +71,12 @@ export function textOfBinary(binary: string): string {
   return isAscii(binary) ? binary : bufferOfBinary(binary).toString();
 }
 
-export function bytesOfText(text: string): Uint8Array {
-  if (text.length <= shortChars && isAscii(text)) return bytesOf(text);
+export function bytesOfData(data: RecordData | null): Uint8Array | null {
+  return typeof data === 'string' ? bytesOf(data) : data;
+}
+
+export function dataOfText(text: string): RecordData {
+  if (text.length <= testedChars && Buffer.byteLength(text) === text.length) return text;
   const bytesMax = 3 * text.length;
   if (bytesMax > slabPieceBytesMax) return Buffer.from(text);
   const start = slab.reserve(bytesMax);

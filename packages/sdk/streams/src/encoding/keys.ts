@@ -27,8 +27,8 @@ export class InternalKeys implements Codec {
   /** Called once, at the first key that version 1 stores as plain JSON. */
   onFormerKey: (() => void) | undefined;
 
-  encode(key: unknown): Uint8Array {
-    return bytesOf(this.pack(key));
+  encode(key: unknown): string {
+    return this.pack(key);
   }
 
   decode(bytes: Uint8Array | null): unknown {

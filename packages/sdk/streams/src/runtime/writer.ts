@@ -3,8 +3,8 @@
  * with their checkpoints. So a store partition never has aborted changes (S1), and a crash in between leaves it behind its changelog.
  */
 import type { Consumer } from '@ottla/consumer';
-import { Producer, type SentRange, type Transaction } from '@ottla/producer';
-import { bytesOf } from '../encoding/ids.ts';
+import { binarySerializer, Producer, type SentRange, type Transaction } from '@ottla/producer';
+import type { RecordData } from '../encoding/ids.ts';
 import type { OutputRecord } from '../task/records.ts';
 import type { Task } from '../task/task.ts';
 import type { AssignedTask } from './assigned-task.ts';
@@ -27,8 +27,10 @@ export class Writer {
     this.#consumer = consumer;
     this.#isTransactional = guarantee === 'exactlyOnce';
     const transactionalId = `${applicationId}-${parts.storage.instanceId}`;
-    this.#producer = new Producer({
+    this.#producer = new Producer<RecordData, RecordData>({
       ...{ ...client, compressionType, maxRequestSize },
+      keySerializer: binarySerializer,
+      valueSerializer: binarySerializer,
       // A commit flushes, so batches can wait for it.
       lingerMs: parts.settings.commitIntervalMs,
       ...(this.#isTransactional ? { transactionalId, transactionTimeoutMs, awaitVisibility: false } : {}),
@@ -69,14 +71,7 @@ export class Writer {
     await this.send(tasks);
     await this.#begin();
     const logging = changed.map(({ changelog: { topic, partition }, changes }) =>
-      this.#send(
-        changes.map(([id, stored]) => ({
-          topic,
-          partition,
-          key: bytesOf(id),
-          value: stored === undefined ? null : bytesOf(stored),
-        })),
-      ),
+      this.#send(changes.map(([key, value = null]) => ({ topic, partition, key, value }))),
     );
     // Offsets that have not moved are included too. They make the commit fail if the task belongs to another member now.
     await this.#end(running.flatMap((assigned) => assigned.positions()));

@@ -8,7 +8,7 @@
  */
 import { partitionOfKey } from '@ottla/client-core';
 import type { Header } from '../encoding/codec.ts';
-import { bufferOf } from '../encoding/ids.ts';
+import { bufferOf, bytesOfData } from '../encoding/ids.ts';
 import { StreamsError } from '../errors.ts';
 import type { Graph, Source } from '../graph/graph.ts';
 import { crc32 } from '../main.ts';
@@ -87,7 +87,7 @@ export class KeyEvidence {
           other.key.loadToEncode !== undefined &&
           this.#facts.get(other)?.schemaId === undefined
         )
-          this.add(other, { schemaId: schemaIdOf(other.key.encode(decoded)) ?? schemaId });
+          this.add(other, { schemaId: schemaIdOf(bytesOfData(other.key.encode(decoded))) ?? schemaId });
     if (schemaId !== this.#facts.get(source)?.schemaId) this.add(source, { schemaId });
   }
 

@@ -1,14 +1,15 @@
 /** The records that a task writes: what their topics accept, and dead letters. */
 import { messageOf } from '@ottla/base';
 import { type Header, plainOutput } from '../encoding/codec.ts';
+import type { RecordData } from '../encoding/ids.ts';
 import { StreamsError } from '../errors.ts';
 import { errorTextCharsMax } from '../limits.ts';
 import type { InputRecord } from './input.ts';
 
 export interface OutputRecord {
   readonly topic: string;
-  readonly key: Uint8Array | null;
-  readonly value: Uint8Array | null;
+  readonly key: RecordData | null;
+  readonly value: RecordData | null;
   readonly timestamp?: number;
   readonly partition?: number;
   readonly headers?: readonly (readonly [string, string | Uint8Array | null])[];
@@ -85,7 +86,7 @@ function sizeOf({ key, value, headers = [] }: OutputRecord): number {
 }
 
 /** The dead letter of a result has no original bytes. */
-function shownBytes(data: unknown): Uint8Array | null {
+function shownBytes(data: unknown): RecordData | null {
   if (data === undefined || data === null) return null;
   try {
     return plainOutput.encode(data);

@@ -42,7 +42,7 @@ export function topicWriter(
     const valueBytes = value === null ? null : values.encode(value, own, onLoss);
     const headers = own ?? given;
     let bytes = (keyBytes?.length ?? 0) + (valueBytes?.length ?? 0);
-    for (const header of headers) bytes += header.key.length * 3 + (header.value?.length ?? 0);
+    if (headers.length > 0) for (const header of headers) bytes += header.key.length * 3 + (header.value?.length ?? 0);
     if (bytes > task.recordBytesMax)
       throw new RangeError(`a record for ${topic} has ${bytes} bytes; keep it smaller, or raise maxRequestSize`);
     task.unsentBytes += bytes;
