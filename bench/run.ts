@@ -31,6 +31,7 @@ import { tiersScenario } from './scenarios/tiers.ts';
 import { embeddedScenario } from './small-application/embedded.ts';
 import { smallApplicationScenario } from './small-application/small-application.ts';
 import { stepsScenario } from './steps/steps.ts';
+import { streamsCommitScenario } from './streams/beside-commit.ts';
 import { streamKeysScenario, streamsScenario } from './streams/streams.ts';
 import { commitScenario } from './versus/commit-scenario.ts';
 import { commitSdkScenario } from './versus/commit-sdk.ts';
@@ -124,6 +125,7 @@ function offeredWith({ versus, versusCommit, nodes }: BenchOptions): readonly Sc
           commitSdkScenario(versusCommit),
           deployedCommitScenario(versusCommit),
           sdkZstdTlsScenario(versusCommit),
+          streamsCommitScenario(versusCommit),
         ];
   if (versusCommit !== undefined) throw new Error('--vs and --vs-commit exclude each other: run one after the other');
   if (versus === 'kafka')

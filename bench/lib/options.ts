@@ -121,7 +121,7 @@ export const usage = `npm run bench -- [options] [scenario …]
                      production, latency, stall, many-services
   --vs-commit REV    beside another commit of Ottla, with default settings: 512 MB for each case, one node and three;
                      needs kcat, and takes about a quarter of an hour; all of it, or the named parts: commit, replicated-writes,
-                     steady-writes, distant-nodes, many-services, sdk-calls, deployed, sdk-zstd-tls
+                     steady-writes, distant-nodes, many-services, sdk-calls, deployed, sdk-zstd-tls, streams-cpu
   --vs etcd          the metadata quorum beside etcd (Debian package etcd-server; its own client where there is Go)
   --help             this text
 

@@ -6,10 +6,10 @@ import type { Measure } from '../report/result.ts';
 import type { BenchContext } from '../scenarios/scenario.ts';
 import { createTopics, type Engine, ourCommand, whenDone, withEngine, write } from './engines.ts';
 import { LiveApplication, partitions } from './live.ts';
-import { Results, Views } from './views.ts';
+import { type Query, Results, Views } from './views.ts';
 
-const labels = { map: 'filter and map', count: 'count by page and minute', join: 'join with a table' } as const;
-const queries = ['map', 'count', 'join'] as const;
+export const labels = { map: 'filter and map', count: 'count by page and minute', join: 'join with a table' } as const;
+export const queries = ['map', 'count', 'join'] as const;
 /** With its defaults, the JVM would take a quarter of the machine's memory, and a collector for many cores. */
 const javaFlags = ['-Xmx512m', '-XX:+UseSerialGC'];
 
@@ -28,15 +28,7 @@ export async function measurePageViews(
   context: BenchContext,
 ): Promise<Measure[]> {
   const users = context.options.quick ? 1_000 : 50_000;
-  const views = new Views('views', users);
-  const startMs = Date.now() - 600_000;
-  await createTopics(node, partitions, 'users', views.topic);
-  await write(node, 'users', users, (id) => ({
-    key: `user-${id}`,
-    timestamp: startMs - 1,
-    value: JSON.stringify({ name: `Name ${id}`, country: 'CZ' }),
-  }));
-  await write(node, views.topic, 4 * users, (id) => views.next(startMs + Math.floor((id * 30_000) / users)));
+  const views = await writeBacklog(node, users);
   return withEngine(ourCommand(node), async (ottla) => {
     const figures = new Figures();
     const calls = await withEngine(java.toSpliced(1, 0, ...javaFlags), async (kafka) => {
@@ -50,26 +42,51 @@ export async function measurePageViews(
   });
 }
 
+/** Writes the table of the users, and four views for each of them. */
+export async function writeBacklog(node: BenchNode, users: number): Promise<Views> {
+  const views = new Views('views', users);
+  const startMs = Date.now() - 600_000;
+  await createTopics(node, partitions, 'users', views.topic);
+  await write(node, 'users', users, (id) => ({
+    key: `user-${id}`,
+    timestamp: startMs - 1,
+    value: JSON.stringify({ name: `Name ${id}`, country: 'CZ' }),
+  }));
+  await write(node, views.topic, 4 * users, (id) => views.next(startMs + Math.floor((id * 30_000) / users)));
+  return views;
+}
+
+/** Runs one query as a new application, and checks its results unless it is a warm-up. */
+export async function runBacklog(
+  node: BenchNode,
+  engine: Engine,
+  views: Views,
+  { application, query, isWarmUp }: { application: string; query: Query; isWarmUp: boolean },
+): Promise<{ readonly rate: number; readonly cpuUs: number }> {
+  const usedSeconds = (): number => cpuSecondsOf(engine.pid) - compilerSecondsOf(engine.pid);
+  await createTopics(node, partitions, `${application}.${query}`);
+  await engine.ask(`${query} ${application} ${views.topic}`);
+  const beforeSeconds = usedSeconds();
+  const beforeMs = performance.now();
+  await whenDone(node, engine, { application, inputs: [views.topic] });
+  const rate = (1e3 * views.count) / (performance.now() - beforeMs);
+  const cpuUs = (1e6 * (usedSeconds() - beforeSeconds)) / views.count;
+  await engine.ask('close');
+  if (!isWarmUp) await (await Results.follow(node, application, query, views)).finish();
+  return { rate, cpuUs };
+}
+
 /** The first round only warms the processes. */
 async function measureBacklogs({ node, engines, options, progress, figures }: Setup, views: Views): Promise<void> {
   for (let round = options.quick ? 1 : 0; round <= options.pairs; round += 1) {
     for (const { pid } of Object.values(engines)) forgetPeak(pid);
     for (const query of queries)
       for (const side of ['ottla', 'kafka'] as const) {
-        const engine = engines[side];
         const application = `${side}-${query}-${round}`;
-        const usedSeconds = (): number => cpuSecondsOf(engine.pid) - compilerSecondsOf(engine.pid);
         progress(application);
-        await createTopics(node, partitions, `${application}.${query}`);
-        await engine.ask(`${query} ${application} ${views.topic}`);
-        const beforeSeconds = usedSeconds();
-        const beforeMs = performance.now();
-        await whenDone(node, engine, { application, inputs: [views.topic] });
-        const rate = (1e3 * views.count) / (performance.now() - beforeMs);
-        const cpuUs = (1e6 * (usedSeconds() - beforeSeconds)) / views.count;
-        await engine.ask('close');
-        if (round === 0) continue;
-        await (await Results.follow(node, application, query, views)).finish();
+        const isWarmUp = round === 0;
+        const { rate, cpuUs } = await runBacklog(node, engines[side], views, { application, query, isWarmUp });
+        if (isWarmUp) continue;
         figures.add(`${labels[query]}: rate on a backlog`, 'records/s', side, rate);
         figures.add(`${labels[query]}: CPU per record`, 'µs', side, cpuUs);
       }

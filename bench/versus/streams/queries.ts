@@ -5,7 +5,14 @@
  */
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { jsonTopic, type Stream, Streams, Topology } from '@ottla/streams';
+import type * as library from '@ottla/streams';
+
+/** An argument between the servers and the state directory names the module of another build. */
+const [bootstrapServers = '', ...rest] = process.argv.slice(2);
+const stateDirectory = rest.pop() ?? '';
+const { jsonTopic, Streams, Topology } = (await import(rest[0] ?? '@ottla/streams')) as typeof library;
+type Stream<Key, Value> = library.Stream<Key, Value>;
+type Topology = library.Topology;
 
 interface Bid {
   readonly id: number;
@@ -119,8 +126,7 @@ const viewQueries: Record<string, ViewQuery> = {
   joinAndCall: (views, topology) => withNames(views, topology).mapAsync(lookUp, { concurrency: 64 }),
 };
 
-const [bootstrapServers = '', stateDirectory = ''] = process.argv.slice(2);
-let streams: Streams | undefined;
+let streams: library.Streams | undefined;
 for await (const line of createInterface({ input: process.stdin })) {
   if (line === 'close') {
     await streams?.close();
