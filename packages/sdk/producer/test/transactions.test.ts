@@ -402,3 +402,19 @@ describe('a commit with an unknown outcome', () => {
     expect(await failureOf(transaction.commit())).toMatchObject({ code: 'producerFenced', outcome: 'unknown' });
   });
 });
+
+// FAULT-909: without the third response, the node must not get the eighth batch.
+test.each(['request', 'response'])(
+  'a transaction of twelve batches survives the loss of its third %s',
+  async (lost) => {
+    const writer = newProducer({ platform: network.platform, requestTimeoutMs: 500, batchSize: 1 });
+    const values = Array.from({ length: 12 }, (_, index) => String(index));
+    let count = 0;
+    network.loses = ({ path, direction }) => path.endsWith('/Produce') && direction === lost && ++count === 3;
+
+    await settle(writer.transaction((transaction) => transaction.sendMany(values.map((value) => ({ topic, value })))));
+
+    expect(count).toBeGreaterThanOrEqual(12);
+    expect(await committedValues()).toEqual(values);
+  },
+);

@@ -5,16 +5,22 @@
  * INV-SEND-ORDER: while a batch that failed before is waiting, only the first batch of the partition is sent, and
  * alone. The first batch of an epoch is sent alone too. A new partition leader that has no state of the producer would otherwise
  * store a later one before it.
+ *
+ * INV-RETRY-KNOWN: an idempotent producer sends at most four batches behind one that has no response. Counting the batches in flight is
+ * not enough, because responses overtake each other: batch 0 may wait in a request with a slow partition while 1 to 5 are acknowledged.
+ * The broker has then forgotten batch 0, and would reject its retry.
  */
 import type { LentSequence } from '@ottla/client-core';
-import { sequenceCount } from '../limits.ts';
+import { idempotentInFlightMax, sequenceCount } from '../limits.ts';
 import type { PendingBatch } from './pending-batch.ts';
 
 export class PartitionQueue {
   readonly topic: string;
   readonly partition: number;
   readonly #waiting: PendingBatch[] = [];
-  readonly #inFlight = new Set<PendingBatch>();
+  /** The batches in flight, the oldest first, each with the value of `#sentCount` before it was sent. */
+  readonly #inFlight = new Map<PendingBatch, number>();
+  #sentCount = 0;
   #nextSequence = 0;
   /** Set while a conditional append has the next sequence number. No batch is sent then. */
   #loan: LentSequence | undefined;
@@ -40,8 +46,14 @@ export class PartitionQueue {
     return this.#waiting;
   }
 
-  get underWay(): ReadonlySet<PendingBatch> {
-    return this.#inFlight;
+  get underWay(): readonly PendingBatch[] {
+    return [...this.#inFlight.keys()];
+  }
+
+  /** Whether another batch would break INV-RETRY-KNOWN. */
+  get isAtRetryLimit(): boolean {
+    const [oldest = this.#sentCount] = this.#inFlight.values();
+    return this.#sentCount - oldest >= idempotentInFlightMax;
   }
 
   /** The batch that accepts new records, if there is one. */
@@ -64,7 +76,7 @@ export class PartitionQueue {
     if (first === undefined || this.#loan !== undefined) return undefined;
     if (first.attempts > 0) return this.#inFlight.size > 0 ? undefined : first.retryAtMs;
     if (this.#isNewEpoch && this.#inFlight.size > 0) return undefined;
-    if ([...this.#inFlight].some(({ attempts }) => attempts > 0)) return undefined;
+    if (this.underWay.some(({ attempts }) => attempts > 0)) return undefined;
     return first.closed ? 0 : first.createdAtMs + lingerMs;
   }
 
@@ -74,7 +86,8 @@ export class PartitionQueue {
     if (first === undefined) return undefined;
     first.closed = true;
     this.lastBatchBytes = Math.max(first.builder.estimatedSizeBytes, Math.ceil(this.lastBatchBytes / 2));
-    this.#inFlight.add(first);
+    this.#inFlight.set(first, this.#sentCount);
+    this.#sentCount += 1;
     return first;
   }
 
@@ -108,7 +121,7 @@ export class PartitionQueue {
     this.#nextSequence = 0;
     this.#loan = undefined;
     this.#isNewEpoch = true;
-    for (const { order } of this.#inFlight)
+    for (const { order } of this.underWay)
       this.#lastOrderOfEarlierEpoch = Math.max(this.#lastOrderOfEarlierEpoch, order);
   }
 
@@ -141,6 +154,6 @@ export class PartitionQueue {
   /** Whether all earlier batches have their responses. */
   isFirst(batch: PendingBatch): boolean {
     const earlier = (other: PendingBatch): boolean => other.order < batch.order;
-    return !this.#waiting.some(earlier) && ![...this.#inFlight].some(earlier);
+    return !this.#waiting.some(earlier) && !this.underWay.some(earlier);
   }
 }

@@ -27,7 +27,7 @@ export interface Collecting {
 export interface CollectOptions {
   readonly nowMs: number;
   readonly lingerMs: number;
-  readonly settings: Pick<ProducerSettings, 'maxInFlight' | 'maxRequestSize'>;
+  readonly settings: Pick<ProducerSettings, 'idempotent' | 'maxInFlight' | 'maxRequestSize'>;
   readonly streamOf: (nodeId: number, address: ServerAddress) => ProduceStream;
 }
 
@@ -91,6 +91,7 @@ class Round implements Collecting {
 
   /** Moves the first batch of a queue into a request. False if it may not be sent. */
   takeFirst(queue: PartitionQueue): boolean {
+    if (this.#options.settings.idempotent && queue.isAtRetryLimit) return false;
     const atMs = queue.sendableAtMs(this.#options.lingerMs);
     if (atMs === undefined) return false;
     if (atMs > this.#options.nowMs) {

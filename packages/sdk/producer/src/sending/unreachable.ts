@@ -9,7 +9,7 @@ export function unreachableOf(
 ): UnreachablePartition[] {
   const unreachable: UnreachablePartition[] = [];
   for (const { topic, partition, waiting, underWay } of queues) {
-    const first = waiting[0] ?? [...underWay][0];
+    const first = waiting[0] ?? underWay[0];
     if (first === undefined) continue;
     const forMs = nowMs - first.createdAtMs;
     // Without a failure, the partition is reachable. Its batches wait because they were split, or because of an earlier batch.
