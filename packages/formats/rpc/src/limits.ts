@@ -57,12 +57,18 @@ export const serverConnectionWindowBytes = 8_388_608;
 
 /**
  * `serverStreamWindowBytes` on a connection for uploads. Node renews a window when half of it is used, so this is twice the five requests
- * of 1 MiB that a producer has in flight.
+ * of 1 MiB with which a producer starts.
  */
 export const uploadStreamWindowBytes = 10_485_760;
 
+/** `uploadStreamWindowBytes` while a server has few uploads. It is for producers that have raised their number of requests in flight. */
+export const wideStreamWindowBytes = 33_554_432;
+
+/** The share of a server's memory for uploads within which calls get `wideStreamWindowBytes`. The rest is kept for later uploads. */
+export const wideWindowsShare: number = 1 / 3;
+
 /** `serverConnectionWindowBytes` on a connection for uploads. */
-export const uploadConnectionWindowBytes = 20_971_520;
+export const uploadConnectionWindowBytes = 67_108_864;
 
 /**
  * Characters of an error message in a status; a non-ASCII character counts as 6 to 12. The rest is cut off, because

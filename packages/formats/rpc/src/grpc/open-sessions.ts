@@ -55,7 +55,7 @@ export class OpenSessions {
       http2Server.prependListener('stream', (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => {
         dropLongDeadline(headers);
         pending?.addCall(stream, headers);
-        if (stream.session !== undefined) windows.callBegan(stream.session, headers);
+        windows.callBegan(stream, headers);
       });
       http2Server.on('session', (session: ServerHttp2Session) => {
         this.add(session);

@@ -104,7 +104,7 @@ it('gives an upload its larger window only after the login', async () => {
   await respondsToPing(session);
   expect(session.remoteSettings.initialWindowSize).toBe(65_536);
 
-  call(session, { [uploadKey]: '1', authorization: 'yes' });
+  call(session, { authorization: 'yes' });
   await expect.poll(() => session.remoteSettings.initialWindowSize).toBe(uploadStreamWindowBytes);
 });
 

@@ -120,7 +120,7 @@ export interface RpcServerOptions {
   readonly guardReflection?: ((methods: readonly RpcRegistration[]) => readonly RpcRegistration[]) | undefined;
   /** Gives a connection little time and memory, until a call on it has reported `loggedIn`. */
   readonly requiresLogin?: boolean;
-  /** The sum of the larger receive windows for uploads, with one call for each connection. Other connections keep the usual ones. Default: 0. */
+  /** The bytes by which the receive windows of all uploads together may exceed the usual ones. Default: 0. */
   readonly uploadBytesMax?: number;
   readonly tls?: TlsServer | undefined;
 }
