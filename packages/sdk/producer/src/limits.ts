@@ -1,10 +1,13 @@
 /** The bounds of this package, each with its effect. */
 
 /**
- * Requests that an idempotent producer can have in flight to one node, because the broker remembers five batches. A
- * higher setting is rejected.
+ * Batches of one partition that an idempotent producer sends, from the oldest one without a response. Later ones wait, because the
+ * broker recognizes a retry only among the last five batches.
  */
 export const idempotentInFlightMax = 5;
+
+/** Requests in flight to one node, without `maxInFlightRequestsPerConnection`. The limit moves between these numbers. */
+export const inFlightDefault = { min: 5, max: 32 } as const;
 
 /** The number of sequence numbers. After the last one they continue at 0. */
 export const sequenceCount = 0x8000_0000;

@@ -18,7 +18,7 @@ import {
   textArgument,
   wordArgument,
 } from '@ottla/client-core';
-import { idempotentInFlightMax } from './limits.ts';
+import { inFlightDefault } from './limits.ts';
 import type { Partitioner } from './partitioner.ts';
 
 /** The compression codec for record batches. */
@@ -64,7 +64,10 @@ export interface ProducerOptions<Key, Value, Time extends Duration = number, Siz
   readonly retries?: number;
   /** The maximum time from calling `send` until the record succeeds or fails. Default: 120 000. */
   readonly deliveryTimeoutMs?: Time;
-  /** The maximum number of requests in flight to one node. Default: 5. */
+  /**
+   * The maximum number of requests in flight to one node. With idempotence, at most five of them have a batch of the same
+   * partition. Default: 5, and up to 32 while large requests get quick responses.
+   */
   readonly maxInFlightRequestsPerConnection?: number;
   /** The maximum size of a request and of a record, in bytes or as text such as '6MB'. Default: 1 048 576. */
   readonly maxRequestSize?: Time | Size;
@@ -102,6 +105,8 @@ export interface ProducerSettings extends ClientSettings {
   readonly maxBlockMs: number;
   readonly retries: number;
   readonly deliveryTimeoutMs: number;
+  /** The range of `InFlightLimit`. Both are the value of `maxInFlightRequestsPerConnection`, if that is set. */
+  readonly minInFlight: number;
   readonly maxInFlight: number;
   readonly maxRequestSize: number;
   readonly idempotent: boolean;
@@ -122,6 +127,7 @@ export function resolveProducerOptions(options: ProducerOptions<never, never, Du
   const codecs = Object.keys(CodecId) as CompressionType[];
   const codec = CodecId[wordArgument('compressionType', options.compressionType ?? 'none', codecs)];
   const transactionalId = options.transactionalId ?? undefined;
+  const inFlight = options.maxInFlightRequestsPerConnection;
   const settings: ProducerSettings = {
     acks,
     ...client,
@@ -132,7 +138,8 @@ export function resolveProducerOptions(options: ProducerOptions<never, never, Du
     maxBlockMs: durationOption('maxBlockMs', options.maxBlockMs ?? 60_000, 0),
     retries: integerOption('retries', options.retries ?? 2_147_483_647, 0),
     deliveryTimeoutMs: durationOption('deliveryTimeoutMs', options.deliveryTimeoutMs ?? 120_000, 1),
-    maxInFlight: integerOption('maxInFlightRequestsPerConnection', options.maxInFlightRequestsPerConnection ?? 5, 1),
+    minInFlight: integerOption('maxInFlightRequestsPerConnection', inFlight ?? inFlightDefault.min, 1),
+    maxInFlight: inFlight ?? inFlightDefault.max,
     idempotent: flagOption('enableIdempotence', options.enableIdempotence ?? acks === -1),
     allowAutoTopicCreation: flagOption('allowAutoTopicCreation', options.allowAutoTopicCreation ?? true),
     transactionalId: transactionalId === undefined ? undefined : textArgument('transactionalId', transactionalId),
@@ -149,7 +156,7 @@ function acksOf(acks: unknown): -1 | 0 | 1 {
   throw new InvalidOptionError(`acks is ${shown(acks)}; it must be 'all', -1, 1 or 0`);
 }
 
-function checkIdempotence({ idempotent, acks, maxInFlight, retries, transactionalId }: ProducerSettings): void {
+function checkIdempotence({ idempotent, acks, retries, transactionalId }: ProducerSettings): void {
   if (!idempotent && transactionalId !== undefined)
     throw new InvalidOptionError(
       "transactionalId needs acks 'all' and enableIdempotence; leave both at their defaults",
@@ -157,9 +164,5 @@ function checkIdempotence({ idempotent, acks, maxInFlight, retries, transactiona
   if (!idempotent) return;
   if (acks !== -1)
     throw new InvalidOptionError(`acks is ${acks}; enableIdempotence needs acks 'all', or switch it off`);
-  if (maxInFlight > idempotentInFlightMax)
-    throw new InvalidOptionError(
-      `maxInFlightRequestsPerConnection is ${maxInFlight}; with enableIdempotence it is at most ${idempotentInFlightMax}`,
-    );
   if (retries === 0) throw new InvalidOptionError('retries is 0; enableIdempotence needs at least 1, or switch it off');
 }

@@ -377,7 +377,7 @@ describe('a producer', () => {
 
   it('refuses inconsistent options', () => {
     expect(() => new Producer({ acks: 1, enableIdempotence: true })).toThrow(/acks/);
-    expect(() => new Producer({ maxInFlightRequestsPerConnection: 6 })).toThrow(/at most 5/);
+    expect(() => new Producer({ maxInFlightRequestsPerConnection: 0 })).toThrow(/PerConnection is 0/);
     expect(() => new Producer({ batchSize: 0 })).toThrow(/batchSize is 0/);
     expect(() => new Producer({ compressionType: 'rar' as never })).toThrow(/rar/);
   });

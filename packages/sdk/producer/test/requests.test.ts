@@ -40,6 +40,19 @@ test('five large calls of one turn become five requests, and need one round trip
   for (const log of leader.logs) expect(log.map((value) => value.trim()).join()).toBe('first,a,b,c,d,e');
 });
 
+test('twenty callers that each await a large call get more than twelve responses in a round trip', async () => {
+  const { leader, producer, time } = await start({ batchSize: 99_000 });
+  let responses = 0;
+  const untilMs = leader.platform.clock.monotonicMs() + 20 * roundTripMs;
+  const callers = Array.from({ length: 20 }, async () => {
+    for (; leader.platform.clock.monotonicMs() < untilMs; responses += 1) await producer.sendMany(callOf('a'));
+  });
+
+  await time.settle(Promise.all(callers));
+
+  expect(responses / 20).toBeGreaterThan(12);
+});
+
 test.each([{ lingerMs: 5 }, { maxInFlightRequestsPerConnection: 1 }])(
   'with %o the calls of a turn share their batches',
   async (options) => {

@@ -27,7 +27,7 @@ export interface Collecting {
 export interface CollectOptions {
   readonly nowMs: number;
   readonly lingerMs: number;
-  readonly settings: Pick<ProducerSettings, 'idempotent' | 'maxInFlight' | 'maxRequestSize'>;
+  readonly settings: Pick<ProducerSettings, 'idempotent' | 'maxRequestSize'>;
   readonly streamOf: (nodeId: number, address: ServerAddress) => ProduceStream;
 }
 
@@ -40,7 +40,7 @@ interface NodeRequests {
   requestsLeft: number;
 }
 
-/** Packs the batches that may be sent now into requests for their leaders, within `maxRequestSize` and `maxInFlight`. */
+/** Packs the batches that may be sent now into requests for their leaders, within `maxRequestSize` and each node's `InFlightLimit`. */
 export function collect(active: Iterable<PartitionQueue>, view: ClusterView, options: CollectOptions): Collecting {
   const round = new Round(view, options);
   // Each pass takes one batch of each partition, the oldest first. So a partition with a backlog cannot use up the requests.
@@ -137,7 +137,7 @@ class Round implements Collecting {
     const stream = this.#options.streamOf(nodeId, address);
     const known = this.#byStream.get(stream);
     if (known !== undefined) return known;
-    const requestsLeft = this.#options.settings.maxInFlight - stream.inFlight;
+    const requestsLeft = stream.limit.requests - stream.inFlight;
     const node: NodeRequests = { nodeId, stream, request: undefined, sizeBytes: 0, requestsLeft };
     this.#byStream.set(stream, node);
     return node;

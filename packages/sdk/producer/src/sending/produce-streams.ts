@@ -2,20 +2,24 @@
 import type { Connection } from '@ottla/client-core';
 import { RequestStream, type ServerAddress } from '@ottla/client-core';
 import { logService, type ProduceRequest, type ProduceResponse } from '@ottla/rpc';
+import type { ProducerSettings } from '../options.ts';
+import { InFlightLimit } from './in-flight-limit.ts';
 
-export type ProduceStream = RequestStream<ProduceRequest, ProduceResponse>;
+export type ProduceStream = RequestStream<ProduceRequest, ProduceResponse> & { readonly limit: InFlightLimit };
 
 /** The streams by node. If the address of a node changes, it gets a new stream. */
 export class ProduceStreams {
   readonly #connection: Connection;
+  readonly #settings: ProducerSettings;
   readonly #drained: () => void;
   readonly #streams = new Map<
     number,
     { readonly key: string; readonly address: ServerAddress; readonly stream: ProduceStream }
   >();
 
-  constructor(connection: Connection, drained: () => void) {
+  constructor(connection: Connection, settings: ProducerSettings, drained: () => void) {
     this.#connection = connection;
+    this.#settings = settings;
     this.#drained = drained;
   }
 
@@ -25,13 +29,14 @@ export class ProduceStreams {
     if (known?.key === key) return known.stream;
     known?.stream.close();
     const { channels, platform, settings } = this.#connection;
-    const stream: ProduceStream = new RequestStream(channels.streams(address, logService.produce), {
+    const requests = new RequestStream(channels.streams(address, logService.produce), {
       timers: platform.timers,
       clientId: settings.clientId,
       drained: this.#drained,
       lendsRequests: true,
       budget: { bytesOf, applies: 'afterBreak', mayUpload: true },
     });
+    const stream = Object.assign(requests, { limit: new InFlightLimit(this.#settings) });
     this.#streams.set(nodeId, { key, address, stream });
     return stream;
   }

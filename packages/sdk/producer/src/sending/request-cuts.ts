@@ -8,7 +8,7 @@
 import type { Accumulator } from '../batching/accumulator.ts';
 import type { ProducerSettings } from '../options.ts';
 
-type CutSettings = Pick<ProducerSettings, 'lingerMs' | 'maxInFlight' | 'maxRequestSize'>;
+type CutSettings = Pick<ProducerSettings, 'lingerMs' | 'minInFlight' | 'maxRequestSize'>;
 
 export class RequestCuts {
   readonly #accumulator: Accumulator;
@@ -34,11 +34,11 @@ export class RequestCuts {
 
   /** Closes the open batches if they fill half a request. Records that must wait anyway are better off in larger batches. */
   callBegins(requestsInFlight: number): void {
-    const { lingerMs, maxInFlight, maxRequestSize } = this.#settings;
+    const { lingerMs, minInFlight, maxRequestSize } = this.#settings;
     const { appendedBytes, active } = this.#accumulator;
     if (appendedBytes - this.#startBytes < maxRequestSize / 2) return;
     // Cut only if two more requests may be in flight: one for the records before the cut, and one for those after it.
-    if (lingerMs > 0 || this.#hasBacklog || requestsInFlight + this.#cuts + 2 > maxInFlight) return;
+    if (lingerMs > 0 || this.#hasBacklog || requestsInFlight + this.#cuts + 2 > minInFlight) return;
     for (const { open } of active) if (open !== undefined) open.closed = true;
     this.#startBytes = appendedBytes;
     this.#cuts += 1;

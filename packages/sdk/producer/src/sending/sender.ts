@@ -73,7 +73,7 @@ export class Sender {
     this.#settings = settings;
     this.#events = events;
     this.#identity = new Identity(parts.connection, () => this.wake());
-    this.#streams = new ProduceStreams(parts.connection, () => this.wake());
+    this.#streams = new ProduceStreams(parts.connection, settings, () => this.wake());
     this.#late = new LateResponses(parts.connection, parts.metadata, () => this.refresh());
     this.#cuts = new RequestCuts(parts.accumulator, settings);
     onFault(parts.connection.platform.timers, (error) => this.#startOver(error));
@@ -246,13 +246,17 @@ export class Sender {
     this.#requestsInFlight += 1;
     const request = { nodeId, stream, partitions: batches.map(({ batch }) => batch) };
     this.#late.sent(request);
+    const sizeBytes = partitions.reduce((sum, partition) => sum + partition.batches.length, 0);
+    const inFlight = stream.inFlight + 1;
     stream.send((correlationId) => ({ correlationId, acks, timeoutMs, transactionalId, partitions }), timeoutMs, {
       responded: (response) => {
         this.#late.ended(request);
+        stream.limit.responded({ sizeBytes, inFlight, tookMs: this.#nowMs() - nowMs });
         this.#responded(batches, response);
       },
       failed: (error, sent) => {
         this.#late.ended(request);
+        stream.limit.failed();
         this.#callFailed(batches, error, sent);
       },
     });
