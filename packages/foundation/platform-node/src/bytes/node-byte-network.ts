@@ -14,6 +14,7 @@ import {
 } from '@ottla/base';
 import { acceptBacklog, keepAliveDelayMs } from '../limits.ts';
 import { adoptSocket, readingInPlace, readSecuredInPlace } from './adopted-socket.ts';
+import { avoidLoopbackPacing } from './loopback-pacing.ts';
 import { connectError, listenError } from './network-errors.ts';
 import { SocketConnection } from './socket-connection.ts';
 
@@ -31,13 +32,23 @@ const socketOptions = {
 } as const;
 
 /** TCP. */
-export const nodeByteNetwork: ByteNetwork = { listen, connect };
+export const nodeByteNetwork: ByteNetwork = {
+  listen: (options, accept) => listenOn(options.host, (host) => bind({ ...options, host }, accept)),
+  connect,
+};
 
-function listen(options: ListenOptions, accept: Accept): Promise<ByteListener> {
-  return listenOn(options.host, (host) => bind({ ...options, host }, accept));
-}
+/** TCP whose ports on loopback avoid the pacing of BBR (`loopback-pacing.ts`). It needs native calls for that. */
+export const unpacedByteNetwork: ByteNetwork = {
+  listen: (options, accept) =>
+    listenOn(options.host, (host) => bind({ ...options, host }, accept, avoidLoopbackPacing)),
+  connect,
+};
 
-function bind(options: ListenOptions, accept: Accept): Promise<ByteListener> {
+function bind(
+  options: ListenOptions,
+  accept: Accept,
+  onListening?: (server: net.Server) => void,
+): Promise<ByteListener> {
   return new Promise((resolve, reject) => {
     const { tls } = options;
     const server = net.createServer({ ...socketOptions, pauseOnConnect: tls === undefined }, (socket) => {
@@ -54,6 +65,7 @@ function bind(options: ListenOptions, accept: Accept): Promise<ByteListener> {
       // An error from now on means that accepting has failed for lack of file descriptors. It is ignored: the client stays in the kernel's
       // queue or connects again, and open connections are not affected.
       server.on('error', () => undefined);
+      onListening?.(server);
       resolve(listenerOf(server, dropHandshakes));
     });
   });

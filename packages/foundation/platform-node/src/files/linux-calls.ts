@@ -20,6 +20,8 @@ export interface LinuxCalls {
   sendfile(socket: number, file: number, position: number, length: number): number;
   /** While a TCP socket is corked, it sends only full packets. */
   cork(socket: number, isCorked: boolean): void;
+  /** Sets the congestion control of a TCP socket to Reno. If the system refuses that, the socket keeps its own. */
+  useReno(socket: number): void;
   /** Reads then leave the file's access time alone. An update of it may wait for the journal of the file system. */
   keepAccessTime(file: number): void;
   /** Locks the whole file until this descriptor is closed. `busy`: another descriptor has such a lock, or a process has a record lock. */
@@ -48,6 +50,7 @@ const currentDirectory = -100;
 const tryAgain = 11;
 const tcpLevel = 6;
 const tcpCork = 3;
+const tcpCongestion = 13;
 const setFlags = 4;
 /** `F_OFD_SETLK`. */
 const setDescriptorLock = 37;
@@ -133,6 +136,7 @@ function bind(koffi: Koffi): LinuxCalls | string {
       flag[0] = Number(isCorked);
       setsockopt(socket, tcpLevel, tcpCork, flag, flag.byteLength);
     },
+    useReno: (socket) => void setsockopt(socket, tcpLevel, tcpCongestion, Buffer.from('reno'), 'reno'.length),
     // Only the owner of the file may do that. For others, the access time is updated as usual.
     keepAccessTime: (file) => void fcntl(file, setFlags, 'int', noAccessTime),
     lock: (file) => {

@@ -24,6 +24,7 @@ import {
   nodeClock,
   nodeTimers,
   type PrometheusMetrics,
+  unpacedByteNetwork,
 } from '@ottla/platform-node';
 import { createGrpcNetwork } from '@ottla/rpc';
 import { HoldingsFile, takeHoldings } from '../holdings/holdings-file.ts';
@@ -338,9 +339,12 @@ function platformFor(
   { memory, logger, aroundTimers }: PlatformChoice,
   metrics: Metrics,
 ): Platform {
+  const allowsNativeCalls = settingValue(resolved, nodeSettings.nativeCalls);
   const overrides = {
     ...(aroundTimers === undefined ? {} : { timers: aroundTimers(nodeTimers) }),
-    ...(settingValue(resolved, nodeSettings.nativeCalls) ? {} : { files: createFileSystemWithoutNativeCalls() }),
+    ...(allowsNativeCalls ? {} : { files: createFileSystemWithoutNativeCalls() }),
+    // A node on disk has loaded the native calls for the lock of its directory. A node in memory starts sooner without them.
+    ...(allowsNativeCalls && memory === false ? { bytes: unpacedByteNetwork } : {}),
   };
   const common = { rpc: createGrpcNetwork, logger, metrics, overrides };
   if (memory === false) return createNodePlatform({ ...common, workerEntry });
