@@ -7,6 +7,8 @@ export interface ProduceWork {
   readonly grpc: string;
   readonly topic: string;
   readonly recordBytes: number;
+  /** Arrays in flight. Default: `batchesUnderWay`. */
+  readonly callers?: number;
   readonly warmupSeconds: number;
   readonly seconds: number;
 }
@@ -27,6 +29,11 @@ export interface WorkOutcome {
   readonly records: number;
   readonly seconds: number;
   readonly cpuSeconds: number;
+}
+
+export interface ProduceOutcome extends WorkOutcome {
+  /** All acknowledged records, also those before and after the measured time. */
+  readonly acknowledged: number;
 }
 
 /** The number of records in one array. */

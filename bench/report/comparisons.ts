@@ -282,10 +282,13 @@ export const comparisonGroups: readonly ComparisonGroup[] = [
   },
   {
     heading: 'Reading from one node',
-    text: 'The records fit into the page cache. The rate of the generator is the sum of its four readers.',
+    text:
+      'The records fit into the page cache. The rate of the generator is the sum of its four readers. ' +
+      'On a host with BBR, Ottla [uses Reno on loopback](../reference/platforms.md#congestion-control), and Kafka keeps BBR.',
     peerName: 'Kafka',
     rows: [
       throughput('kcat consumes, 1 partition', 'kafka', 'consume 1024 B'),
+      throughput('generator reads 256 KiB batches, 1 partition', 'kafka-reads', 'batches of 256 KiB, 1 partition'),
       throughput('generator reads 16 KiB batches, 100 partitions', 'kafka-reads', 'batches of 16 KiB, 100 partitions'),
       throughput('generator reads records as they are written', 'kafka-reads', 'following a writer, Ottla synced'),
     ],

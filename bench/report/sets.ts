@@ -85,7 +85,7 @@ export const publishedSets: readonly PublishedSet[] = [
     scenario: [...oneNode, 'reads'],
     sizes: [...threePairs, '--gigabytes', '2'],
     needs: ['kafka'],
-    seconds: 158,
+    seconds: 260,
   },
   {
     name: 'kafka-cluster-latency',
@@ -181,7 +181,7 @@ export const publishedSets: readonly PublishedSet[] = [
     scenario: ['application'],
     sizes: threePairs,
     needs: [],
-    seconds: 93,
+    seconds: 135,
   },
   {
     name: 'live',

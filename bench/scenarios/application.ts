@@ -13,7 +13,7 @@ import { valueOf } from '../lib/prepared-batches.ts';
 import { type Program, startProgram } from '../lib/programs.ts';
 import { ratiosOf, spreadOf } from '../lib/statistics.ts';
 import type { ApplicationOutcome, ApplicationWork } from '../peers/application.ts';
-import type { Work, WorkOutcome } from '../peers/work.ts';
+import type { ProduceOutcome, Work, WorkOutcome } from '../peers/work.ts';
 import { merged, nothing, type ScenarioResult, type Table } from '../report/result.ts';
 import { spreadText } from '../report/text.ts';
 import type { Scenario } from './scenario.ts';
@@ -28,7 +28,9 @@ const loadsPerPair = 5;
 
 const cases = {
   'consumer beside a heap of 200 MB': consumerBesideHeap,
-  'producer with a round trip of 30 ms': distantProducer,
+  'producer with 5 callers and a round trip of 30 ms': (options: BenchOptions) => distantProducer(options, 5, '>= 2.0'),
+  'producer with 20 callers and a round trip of 30 ms': (options: BenchOptions) =>
+    distantProducer(options, 20, '>= 2.3'),
   'time to load': loadTimes,
 };
 
@@ -84,18 +86,19 @@ async function fill(node: BenchNode, count: number): Promise<void> {
   for (let sent = 0; sent < count; sent += records.length) await producer.sendMany(records);
 }
 
-async function distantProducer(options: BenchOptions): Promise<ScenarioResult> {
+async function distantProducer(options: BenchOptions, callers: number, wanted: string): Promise<ScenarioResult> {
   const outcomes = await withDistantNode(async (node, addresses) => {
     const theirs = startProgram('peers/kafkajs-peer.ts');
     const ours = startProgram('peers/ottla-peer.ts');
     const warmupSeconds = options.quick ? 0.1 : 1;
-    const work: Work = { kind: 'batches', ...addresses, topic, recordBytes, warmupSeconds, seconds: options.seconds };
+    const { seconds } = options;
+    const work: Work = { kind: 'batches', ...addresses, topic, recordBytes, callers, warmupSeconds, seconds };
     const write = (program: Program) => async (): Promise<WorkOutcome> => {
       await node.createTopic({ name: topic, partitions, flushPolicy: 'group' });
-      const outcome = await program.call<WorkOutcome>(work);
+      const outcome = await program.call<ProduceOutcome>(work);
       const stored = await node.recordsIn(topic, partitions);
-      if (stored < outcome.records)
-        throw new Error(`${outcome.records} records were acknowledged, the log has ${stored}`);
+      if (stored !== outcome.acknowledged)
+        throw new Error(`${outcome.acknowledged} records were acknowledged, the log has ${stored}`);
       await node.deleteTopic(topic);
       return outcome;
     };
@@ -103,8 +106,8 @@ async function distantProducer(options: BenchOptions): Promise<ScenarioResult> {
       Promise.all([theirs.stop(), ours.stop()]),
     );
   });
-  const title = `A producer with a round trip of ${roundTripMs} ms: arrays of 1,000 records, 5 in flight`;
-  const measures = [ratioOf('producer: rate', outcomes, rateOf, '>= 2.0')];
+  const title = `A producer with a round trip of ${roundTripMs} ms: arrays of 1,000 records, ${callers} in flight`;
+  const measures = [ratioOf(`producer with ${callers} callers: rate`, outcomes, rateOf, wanted)];
   return { ...nothing, measures, tables: [tableOf(title, outcomes, rateColumns)] };
 }
 

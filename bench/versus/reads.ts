@@ -35,6 +35,7 @@ interface Run {
 }
 
 const loads: readonly Load[] = [
+  { label: 'batches of 256 KiB, 1 partition', batchBytes: 262_144, partitions: 1, follows: false },
   { label: 'batches of 16 KiB, 100 partitions', batchBytes: 16_384, partitions: 100, follows: false },
   { label: 'following a writer, Ottla synced', batchBytes: 262_144, partitions: 4, follows: true },
 ];
@@ -113,7 +114,7 @@ async function runOnce(clients: Clients, load: Load, to: Candidate): Promise<Run
 function report(rows: ReadonlyMap<string, Pairs<Run>>, bytes: number): ScenarioResult {
   const all = (runs: readonly Run[], figure: keyof Run): number[] => runs.map((run) => run[figure]);
   const measures = [...rows].map(([name, { first, second }]) => ({
-    ...{ name, unit: 'of Kafka', wanted: '>= 0.95' },
+    ...{ name, unit: 'of Kafka', wanted: '>= 1.0' },
     value: ratiosOf(all(second, 'mbPerSecond'), all(first, 'mbPerSecond')),
   }));
   return {
