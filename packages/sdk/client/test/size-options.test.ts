@@ -53,10 +53,11 @@ test('the rates of moves and mirrors can be text', async () => {
   const { moves, mirrors } = kept(new Admin(online()));
 
   const done = await settle(moves.run({ kind: 'rebalance' }, { throttleBytesPerSecond: '50MB' }));
-  const error = await settle(failureOf(mirrors.update('missing', { bytesPerSecond: '50MB' })));
+  const update = async () => String(await settle(failureOf(mirrors.update('missing', { bytesPerSecond: '50MB' }))));
 
   expect(done).toEqual({ moved: 0 });
-  expect(String(error)).toContain('missing');
+  // The node loads its code for mirrors in real time, so the first call can reach its virtual timeout.
+  await expect.poll(update).toContain('missing');
 });
 
 test('the types of options have numbers unless a program asks for text', () => {
