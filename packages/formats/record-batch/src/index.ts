@@ -8,7 +8,7 @@ export * from './layout.ts';
 export * from './limits.ts';
 export { openRecords, type RecordReading } from './read/open-records.ts';
 export * from './read/read-records.ts';
-export type { RecordCopy } from './read/record-copy.ts';
+export type { InPlaceReader, RecordCopy } from './read/record-copy.ts';
 export * from './read/record-cursor.ts';
 export * from './read/record-times.ts';
 export { sliceBatch } from './read/slice-batch.ts';

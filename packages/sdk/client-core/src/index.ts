@@ -54,6 +54,7 @@ export * from './retry/retry-plan.ts';
 export * from './running-node.ts';
 export * from './serialization/client-serdes.ts';
 export * from './serialization/copy-bytes.ts';
+export * from './serialization/read-text.ts';
 export * from './serialization/serdes.ts';
 export * from './serialization/serializer.ts';
 export * from './serialization/snapshot.ts';

@@ -13,6 +13,9 @@ export interface CopiedBlock {
   readonly startsAt: number;
 }
 
+/** Reads a key or value in place. A length of -1 stands for null. It must neither keep nor change `bytes`, which hold other records too. */
+export type InPlaceReader<Result> = (bytes: Uint8Array, at: number, length: number) => Result;
+
 /** The positions are those in the block. A length of -1 stands for null. */
 interface RecordLayout {
   readonly offset: number;
@@ -53,6 +56,14 @@ export class RecordCopy {
   /** The value, as a view. */
   value(): Uint8Array | null {
     return this.#valueBytes < 0 ? null : new Uint8Array(this.block.buffer, this.#valueAt, this.#valueBytes);
+  }
+
+  readKey<Key>(read: InPlaceReader<Key>): Key {
+    return read(this.block.bytes, this.#keyAt, this.#keyBytes);
+  }
+
+  readValue<Value>(read: InPlaceReader<Value>): Value {
+    return read(this.block.bytes, this.#valueAt, this.#valueBytes);
   }
 
   /** The headers. Throws a `RecordBatchError`. */

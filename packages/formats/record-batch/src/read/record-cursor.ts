@@ -12,7 +12,7 @@ import type { RecordHeader } from '../record.ts';
 import * as view from '../view/batch-view.ts';
 import { openRecords, type RecordReading } from './open-records.ts';
 import { readHeaders } from './read-headers.ts';
-import { RecordCopy } from './record-copy.ts';
+import { type InPlaceReader, RecordCopy } from './record-copy.ts';
 import { malformed, VarintReader } from './varint-reader.ts';
 
 export class RecordCursor {
@@ -107,6 +107,16 @@ export class RecordCursor {
   /** The value, as a view. */
   value(): Uint8Array | null {
     return this.#valueBytes < 0 ? null : this.#view(this.#valueAt, this.#valueBytes);
+  }
+
+  /** The key, without the cost of a view. */
+  readKey<Key>(read: InPlaceReader<Key>): Key {
+    return read(this.#reader.bytes, this.#keyAt, this.#keyBytes);
+  }
+
+  /** The value, without the cost of a view. */
+  readValue<Value>(read: InPlaceReader<Value>): Value {
+    return read(this.#reader.bytes, this.#valueAt, this.#valueBytes);
   }
 
   /** The headers. Their bytes are checked only by this call. Throws a `RecordBatchError`. */

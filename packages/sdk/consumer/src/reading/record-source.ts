@@ -1,5 +1,5 @@
 /** Returns the buffered records of all assigned partitions in turn, and waits for them. */
-import { assert, messageOf } from '@ottla/base';
+import { assert, messageOf, readJson } from '@ottla/base';
 import type { ClientPlatform } from '@ottla/client-core';
 import {
   ClosedError,
@@ -10,10 +10,11 @@ import {
   InvalidStateError,
   type OttlaClientError,
   onFault,
+  readText,
   serdes,
   WakeupError,
 } from '@ottla/client-core';
-import type { RecordCopy, RecordCursor } from '@ottla/record-batch';
+import type { InPlaceReader, RecordCopy, RecordCursor } from '@ottla/record-batch';
 import type { PartitionState } from '../fetching/partition-state.ts';
 import { loadsOfRecordMax } from '../limits.ts';
 import type { Assignment } from '../ownership/assignment.ts';
@@ -61,6 +62,8 @@ export class RecordSource<Key, Value> {
   readonly #parts: RecordSourceParts<Key, Value>;
   /** Whether a deserializer loads something, such as a schema. */
   readonly #mayLoad: boolean;
+  readonly #readKey: InPlaceReader<Key> | undefined;
+  readonly #readValue: InPlaceReader<Value> | undefined;
   readonly #slice: TimeSlice;
   #roundRobinIndex = 0;
   /** The records that `takeOne` has returned in this turn. */
@@ -79,6 +82,8 @@ export class RecordSource<Key, Value> {
     this.#parts = parts;
     this.#slice = new TimeSlice(parts.platform, () => this.arrived());
     this.#mayLoad = [parts.keys, parts.values].some((one) => one.loadToDeserialize !== undefined);
+    this.#readKey = inPlaceReaderOf(parts.keys);
+    this.#readValue = inPlaceReaderOf(parts.values);
     onFault(parts.platform.timers, ({ message, cause }) => {
       this.#fault ??= new InvalidStateError(`${message}. Close this consumer, and make a new one`, { cause });
       this.#wake?.();
@@ -320,8 +325,7 @@ export class RecordSource<Key, Value> {
 
   /** Whether the application could reach bytes of this record. */
   #exposesBytes({ hasKey, hasHeaders }: RecordCursor): boolean {
-    const { keys, values } = this.#parts;
-    return hasHeaders || !isBuiltInTextDeserializer(values) || (hasKey && !isBuiltInTextDeserializer(keys));
+    return hasHeaders || this.#readValue === undefined || (hasKey && this.#readKey === undefined);
   }
 
   /** Remembers the unreadable record or batch for `skip`, and returns the error. */
@@ -357,12 +361,16 @@ export class RecordSource<Key, Value> {
     const { keys, values } = this.#parts;
     const { offset, timestampMs: timestamp } = stored;
     const headers = stored.headers();
-    const key = keys.deserializeWith
-      ? keys.deserializeWith(stored.key(), topic, { part: 'key', headers })
-      : keys.deserialize(stored.key(), topic);
-    const value = values.deserializeWith
-      ? values.deserializeWith(stored.value(), topic, { part: 'value', headers })
-      : values.deserialize(stored.value(), topic);
+    const key = this.#readKey
+      ? stored.readKey(this.#readKey)
+      : keys.deserializeWith
+        ? keys.deserializeWith(stored.key(), topic, { part: 'key', headers })
+        : keys.deserialize(stored.key(), topic);
+    const value = this.#readValue
+      ? stored.readValue(this.#readValue)
+      : values.deserializeWith
+        ? values.deserializeWith(stored.value(), topic, { part: 'value', headers })
+        : values.deserialize(stored.value(), topic);
     return { topic, partition, offset, timestamp, key, value, headers, leaderEpoch };
   }
 
@@ -392,10 +400,15 @@ export class RecordSource<Key, Value> {
   }
 }
 
-/** The JSON and string deserializers neither keep nor change their input, so it needs no copy. */
-function isBuiltInTextDeserializer(deserializer: Deserializer<unknown>): boolean {
-  return deserializer === serdes.json || deserializer === serdes.string;
+/** The JSON and string deserializers neither keep nor change their input, so it needs no copy and no view. */
+function inPlaceReaderOf<Result>(deserializer: Deserializer<Result>): InPlaceReader<Result> | undefined {
+  return inPlaceReaders.get(deserializer) as InPlaceReader<Result> | undefined;
 }
+
+const inPlaceReaders = new Map<Deserializer<unknown>, InPlaceReader<unknown>>([
+  [serdes.string, (bytes, at, length) => (length < 0 ? null : readText(bytes, at, at + length))],
+  [serdes.json, (bytes, at, length) => (length < 0 ? undefined : readJson(readText(bytes, at, at + length)))],
+]);
 
 function both(first: Promise<void> | undefined, second: Promise<void> | undefined): Promise<void> | undefined {
   return first === undefined || second === undefined
