@@ -54,7 +54,7 @@ export class SendChecks {
   record(record: object): void {
     if (typeof record !== 'object') return;
     for (const field in record)
-      if (field !== 'topic' && field !== 'value' && field !== 'key')
+      if (field !== 'topic' && field !== 'value' && field !== 'key' && field !== 'timestamp' && field !== 'partition')
         this.#otherField(field, (record as Record<string, unknown>)[field]);
   }
 
