@@ -29,13 +29,23 @@ test('the reader has the result or the error of JSON.parse', () => {
       '"}"',
     ],
   ];
-  const token = fc.oneof(
+  const scalar = fc.oneof(
     fc.constantFrom(...tokens),
     fc.double().map(String),
     fc.integer().map(String),
     fc.integer().map((cents) => String(cents / 100)),
+    fc.stringMatching(/^-?[1-9]\d{0,8}\.\d{1,12}$/),
     fc.string().map((one) => JSON.stringify(one)),
   );
+  const list = fc
+    .tuple(
+      fc.constantFrom('[', '[', '[', '[', '[,', '[['),
+      fc.array(scalar, { maxLength: 3 }),
+      fc.constantFrom(',', ',', ',', ',', ',,', ':', ''),
+      fc.constantFrom(']', ']', ']', ']', '', ',]', ']]'),
+    )
+    .map(([open, items, separator, close]) => open + items.join(separator) + close);
+  const token = fc.oneof({ arbitrary: scalar, weight: 2 }, list);
   const outcome = (work: () => unknown): unknown => {
     try {
       return work();
@@ -66,4 +76,27 @@ test('the reader has the result or the error of JSON.parse', () => {
     { numRuns: 3_000 },
   );
   expect(general).toBeLessThan(2 * 3_000 - 300);
+});
+
+test('lists of text, numbers and literals do not reach the general parser after the first record', () => {
+  let general = 0;
+  const reader = new JsonReader((bytes) => ((general += 1), JSON.parse(Buffer.from(bytes).toString())));
+  const values = [['a'], [], ['a,]', ''], [1, -2.5, 0.1], [true, false, null]].map((tags, id) => ({ tags, id }));
+
+  const read = values.map((value) => reader.read(Buffer.from(JSON.stringify(value))));
+
+  expect(read).toStrictEqual(values);
+  expect(general).toBe(1);
+});
+
+test('a number with many digits is rounded as JSON.parse rounds it', () => {
+  fc.assert(
+    fc.property(fc.stringMatching(/^-?[1-9]\d{5,8}\.\d{6,11}$/), (digits) => {
+      const reader = new JsonReader(() => ({ a: 0 }));
+      reader.read(Buffer.from('{"a":0}'));
+
+      expect(reader.read(Buffer.from(`{"a":${digits}}`))).toStrictEqual({ a: JSON.parse(digits) as number });
+    }),
+    { numRuns: 1_000 },
+  );
 });

@@ -168,3 +168,22 @@ test.each([{ undo: undefined }, { undo: [] }])(
     expect(valuesIn(new Store(counting, anyValue, journal))).toEqual(values);
   },
 );
+
+test('each read of a packed row gives a new and equal object, also among rows with the same fields', () => {
+  const journal = { undo: undefined, recordBytesMax: 10_000, horizonMs: 0, changed: 0, unsentBytes: 0 };
+  const tags = [['a', 1.5], [], 'a name of some length', 'é', '"', 1e21, -0, [[1]], new Date(0), 'x'.repeat(600), null];
+
+  for (const tag of tags) {
+    const store = new Store(memoryStorage('one').storePartition('a'), anyValue, journal);
+    store.put('first', { id: 0, tag: 'plain' }, 0);
+    store.put('second', { id: 1, tag }, 0);
+    const [first, second, again] = ['first', 'second', 'second'].map((id) => store.get(id)?.value);
+
+    expect([first, second]).toStrictEqual([
+      { id: 0, tag: 'plain' },
+      { id: 1, tag },
+    ]);
+    expect(again).toStrictEqual(second);
+    expect(again).not.toBe(second);
+  }
+});

@@ -8,6 +8,7 @@ import {
   headerPairs,
   InvalidOptionError,
   isBytes,
+  readText,
   type Serde,
   serdes,
   serializeAndCopy,
@@ -22,7 +23,6 @@ import {
   type RecordData,
   shortChars,
   textOfBinary,
-  textOfBytes,
 } from './ids.ts';
 import { JsonReader } from './json-reader.ts';
 import { shownKey } from './shown-key.ts';
@@ -87,10 +87,7 @@ export function codecOf(serde: Serde<unknown>, topic: string, part: 'key' | 'val
   };
   // These serdes use `TextEncoder` and `TextDecoder`, which are several times slower. They still report invalid bytes.
   if (format === 'json') {
-    const reader = new JsonReader((bytes) => {
-      const text = textOfBytes(bytes);
-      return text === undefined ? decode(bytes) : readJson(text);
-    });
+    const reader = new JsonReader((bytes) => readJson(readText(bytes, 0, bytes.length)));
     return {
       ...general,
       encode: (value) => dataOfText(jsonOf(value, part)),
@@ -110,11 +107,7 @@ export function codecOf(serde: Serde<unknown>, topic: string, part: 'key' | 'val
   return {
     ...general,
     encode: (value) => (typeof value === 'string' ? dataOfText(value) : encode(checked(value))),
-    decode: (bytes) => {
-      if (bytes === null) return null;
-      const binary = bytes.length > shortChars ? undefined : binaryOf(bytes);
-      return binary !== undefined && isAscii(binary) ? binary : (textOfBytes(bytes) ?? decode(bytes));
-    },
+    decode: (bytes) => (bytes === null ? null : readText(bytes, 0, bytes.length)),
     pack: (value) => (typeof value === 'string' ? binaryOfText(value) : general.pack(checked(value))),
     unpack: textOfBinary,
   };
@@ -131,6 +124,12 @@ export const anyValue: Codec = {
 export function anyValueOfTopic(): Codec {
   const reader = new JsonReader(decodeValue);
   return { ...anyValue, decode: (bytes) => (bytes === null ? null : reader.read(bytes)) };
+}
+
+/** Like `anyValue`, for one store. A join unpacks a row again for each record that meets it. */
+export function anyValueOfStore(): Codec {
+  const reader = new JsonReader(unpackValue);
+  return { ...anyValue, unpack: (packed) => reader.read(packed) };
 }
 
 /** Output without a serde: text and bytes as they are, all else as JSON. */

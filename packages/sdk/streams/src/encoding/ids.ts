@@ -2,6 +2,7 @@
  * Stores keep keys and values as binary strings, with one character for each byte. Such a string is the key of a `Map`, sorts like its
  * bytes, and needs less memory than a `Uint8Array`. ASCII text is its own binary string.
  */
+import { readBinary } from '@ottla/client-core';
 import { eventTimeMsMax, slabPieceBytesMax, windowKeyBytesMax } from '../limits.ts';
 import { native, slab } from './slab.ts';
 
@@ -27,19 +28,7 @@ export function bufferOf(bytes: Uint8Array): Buffer {
 }
 
 export function binaryOf(bytes: Uint8Array): string {
-  if (bytes.length > shortChars) return native.latin1Slice.call(bytes, 0, bytes.length);
-  let binary = '';
-  let at = 0;
-  // Each `+=` copies the string, so four characters are added at a time.
-  for (; at + 4 <= bytes.length; at += 4)
-    binary += String.fromCharCode(
-      bytes[at] as number,
-      bytes[at + 1] as number,
-      bytes[at + 2] as number,
-      bytes[at + 3] as number,
-    );
-  for (; at < bytes.length; at += 1) binary += String.fromCharCode(bytes[at] as number);
-  return binary;
+  return readBinary(bytes, 0, bytes.length);
 }
 
 /** For code that may expect a `Buffer`, such as a serde. */
@@ -55,12 +44,6 @@ export function bytesOf(binary: string): Uint8Array {
   if (length > copiedChars) native.latin1Write.call(bytes, binary, start, length);
   else for (let index = 0; index < length; index += 1) bytes[start + index] = binary.charCodeAt(index);
   return slab.take(start + length);
-}
-
-/** Undefined if the bytes may be no valid UTF-8. */
-export function textOfBytes(bytes: Uint8Array): string | undefined {
-  const text = native.utf8Slice.call(bytes, 0, bytes.length);
-  return text.includes('\ufffd') ? undefined : text;
 }
 
 export function binaryOfText(text: string): string {

@@ -3,7 +3,7 @@
  * entry, followed by the packed value. Beside its entries, a store has the event time of its operator and a queue of due items.
  */
 import { messageOf } from '@ottla/base';
-import type { Codec } from '../encoding/codec.ts';
+import { anyValue, anyValueOfStore, type Codec } from '../encoding/codec.ts';
 import { entriesEnd, timeAt, timeChars, timeId } from '../encoding/ids.ts';
 import type { LossListener } from '../encoding/values.ts';
 import { StreamsError } from '../errors.ts';
@@ -107,7 +107,7 @@ export class Store {
 
   constructor(storePartition: StorePartition, codec: Codec, journal: Journal) {
     this.#storePartition = storePartition;
-    this.#codec = codec;
+    this.#codec = codec === anyValue ? anyValueOfStore() : codec;
     this.#journal = journal;
     this.#isFullyCached = storePartition.isEmpty;
     this.#storedClock = storePartition.get(clockId) ?? this.#clock();
