@@ -169,7 +169,7 @@ test("a topic of librdkafka's partitioner fails beside one of Java's, but not af
   ]);
 });
 
-test('a row does not fail for the foreign keys that were subscribed before it', () => {
+test('onError does not skip a row for the foreign keys that were subscribed before it', () => {
   const rows = topicWith('rows', serdes.json);
   const topology = new Topology();
   topology
@@ -177,7 +177,7 @@ test('a row does not fail for the foreign keys that were subscribed before it', 
     .join(topology.table(rows), pair, { name: 'pairs', foreignKey: (text) => JSON.parse(text) as object })
     .toStream()
     .to('out');
-  const driver = new TestDriver(topology);
+  const driver = new TestDriver(topology, { onError: 'skip', logger: silentLogger });
 
   driver.write('orders', { key: 'o1', value: '"none"' });
   driver.write(rows, { key: 1, value: 'x' });
@@ -328,6 +328,16 @@ test('a foreign key in another order fails if it was used before the table had a
   writeOrder(driver, 1);
 
   expect(() => writeRow(driver, 1)).toThrow(/before it knew.*Reset the application/);
+});
+
+test('a foreign key of another type fails if it was used before the table had a row', () => {
+  const topology = new Topology();
+  topology.table('orders').join(topology.table(jsonRows), pair, { name: 'pairs', foreignKey: (id) => id as never });
+  const driver = new TestDriver(topology);
+
+  writeOrder(driver, 1);
+
+  expect(() => writeRow(driver, 1)).toThrow(/keys of another kind.*reset the application/);
 });
 
 test('JSON keys in two orders fail in one topic or in two, and match after selectKey', () => {

@@ -1,5 +1,5 @@
 /** The join of two tables by a foreign key. */
-import { anyValue } from '../encoding/codec.ts';
+import { anyValue, type Codec } from '../encoding/codec.ts';
 import { inOrderOf } from '../encoding/field-order.ts';
 import { entriesEnd, entryId, packedKeyOf, sizedId, sizedKeyAt } from '../encoding/ids.ts';
 import { shownKey } from '../encoding/shown-key.ts';
@@ -7,7 +7,7 @@ import { invalidTopology } from '../errors.ts';
 import type { Flow, Receiver, Source, TaskContext, TopicRef } from '../graph/graph.ts';
 import type { Store, Timed } from '../state/store.ts';
 import { internalSource, resultOf, through } from './flows.ts';
-import { rowMissCheck, sampledSourceOf } from './key-checks.ts';
+import { hasRows, rowMissCheck, sampledSourceOf } from './key-checks.ts';
 import type { Joiner } from './stream-joins.ts';
 import { type Changes, orderRowsOf, resultTime, type Storing, storedTable } from './tables.ts';
 
@@ -146,7 +146,11 @@ function respond(left: Changes, right: Changes, exchange: Exchange): void {
     const [store, notify] = [task.store(spec), notifierIn(task)];
     const read = readerOf(task, right, exchange.isDelayed ? store : undefined);
     const write = task.writerTo(responses, left.key, anyValue);
-    const checkOrder = sampled && fieldOrderCheck(task, store, sampled, name);
+    const checkOrder = sampled && fieldOrderCheck(task, sampled, name);
+    const early: EarlyCheck[] = [];
+    if (sampled && checkOrder) early.push({ isDue: () => task.sampleOf(sampled) !== undefined, check: checkOrder });
+    if (!hasRows(task, right)) early.push({ isDue: () => hasRows(task, right), check: checkMiss });
+    checkEarlySubscriptions(task, store, right.key, early);
     return (foreignKey, request, timestamp) => {
       if (request === rowChanged) {
         notify(foreignKey, read(foreignKey, timestamp)?.value ?? null, timestamp);
@@ -209,26 +213,38 @@ function readerOf(
   };
 }
 
-/**
- * A left row that has subscribed before the right table had a row may have another order of fields, and so wait in the wrong partition.
- * The returned function checks a new subscription. The stored ones are checked once, when the order is known.
- */
-function fieldOrderCheck(task: TaskContext, store: Store, source: Source, name: string): (key: unknown) => void {
-  const check = (key: unknown): void => {
+/** A left row that has subscribed before the right table had a row may have another order of fields, and so wait in the wrong partition. */
+function fieldOrderCheck(task: TaskContext, source: Source, name: string): (key: unknown) => void {
+  return (key) => {
     const sample = task.sampleOf(source);
     if (inOrderOf(sample, key) === key) return;
     throw new TypeError(
       `${name} has used the foreign key ${shownKey(key)} before it knew that the keys of topic ${source.topic.name} have another order of fields, as in ${shownKey(sample)}. Reset the application; it then takes the order from that topic`,
     );
   };
-  let isChecked = false;
+}
+
+interface EarlyCheck {
+  /** Whether there is a key of the right table to compare with. */
+  readonly isDue: () => boolean;
+  readonly check: (foreignKey: unknown) => void;
+}
+
+/**
+ * All left rows may subscribe while the right table is empty, so that no check of a subscription has a key to compare with. Each check
+ * therefore runs once on the first stored subscription, as soon as it is due.
+ */
+function checkEarlySubscriptions(task: TaskContext, store: Store, key: Codec, checks: readonly EarlyCheck[]): void {
+  if (checks.length === 0) return;
+  const open = new Set(checks);
   task.onTime({
     catchUp: () => {
-      if (isChecked || task.sampleOf(source) === undefined) return;
-      isChecked = true;
-      const [first] = store.scan('', entriesEnd);
-      if (first !== undefined) check(source.key.unpack(sizedKeyAt(packedKeyOf(first.id), 0)));
+      for (const one of open) {
+        if (!one.isDue()) continue;
+        open.delete(one);
+        const [first] = store.scan('', entriesEnd);
+        if (first !== undefined) one.check(key.unpack(sizedKeyAt(packedKeyOf(first.id), 0)));
+      }
     },
   });
-  return check;
 }

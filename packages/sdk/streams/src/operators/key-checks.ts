@@ -141,3 +141,8 @@ export function rowMissCheck(
     ? () => undefined
     : missCheck(spec.key, keysIn(task.store(spec)), join);
 }
+
+/** Whether this task has a row for `rowMissCheck` to compare with. */
+export function hasRows(task: TaskContext, { origins: [spec] }: { readonly origins: readonly StoreSpec[] }): boolean {
+  return spec !== undefined && task.store(spec).scan(entryId(''), entriesEnd).next().done !== true;
+}

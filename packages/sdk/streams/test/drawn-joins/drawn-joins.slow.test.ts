@@ -19,6 +19,10 @@ test.each([
   expect(simulate(number)).toBe('equal');
 });
 
+test('foreign keys of another type fail if all of them come before the first row of their table', () => {
+  expect(simulate(319_175_730)).toBe('mismatched');
+});
+
 test.each(seeds)('drawn joins have the results of one process: seed %i', (seed) => {
   const outcomes = Array.from({ length: topologiesPerSeed }, (_, index) => simulate(seed * topologiesPerSeed + index));
 
