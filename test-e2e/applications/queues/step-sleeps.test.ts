@@ -1,4 +1,5 @@
 /** Very many jobs with steps sleep in one partition, which has room for the checkpoints of only a part of them. */
+import { Admin } from '@ottla/admin';
 import { defaultClientPlatform } from '@ottla/client-core';
 import { StepQueue } from '@ottla/queue';
 import { expect } from 'vitest';
@@ -60,7 +61,9 @@ test('very many runs sleep at once, outlast a crash of the node, and then finish
 
   skippedMs = sleepMs;
   const wokenMs = performance.now();
-  expect(await runs.promote({ state: 'delayed' })).toBe(count);
+  // The node's clock has not moved. This call wakes all jobs at once, as its timers would; the queue's own `promote` reads each journal.
+  await using admin = new Admin({ bootstrapServers: node.bootstrap() });
+  expect(await admin.queues.jobs('runs', 'runs').promote({ state: 'delayed' })).toBe(count);
   console.log(`all have finished after ${await untilAsleep(0, wokenMs)}`);
   expect([before, after].map((step) => step.filter((times) => times === 1).length)).toEqual([count, count]);
 });
