@@ -53,6 +53,7 @@ export class GrpcServerStream implements RpcStream<unknown> {
   /** Starts the handler of the call. */
   start(registration: RpcRegistration, info: RpcCallInfo): void {
     const call = this.#call;
+    stopReadingAhead(call);
     call.on('cancelled', () => this.#onClientGone('cancelled', 'the client gave up the call, or its deadline passed'));
     call.on('close', () => this.#onClientGone('unavailable', 'the connection to the client was lost'));
     try {
@@ -154,6 +155,14 @@ export class GrpcServerStream implements RpcStream<unknown> {
     if (!this.#finish()) return;
     this.#handler?.failed(new RpcError(code, message));
   }
+}
+
+/**
+ * A paused stream of Node keeps reading until it has 16 objects, whatever their size. A producer that waits for a quota would then hold
+ * 16 MiB here, in addition to its window. The library has no option for that number.
+ */
+function stopReadingAhead(call: GrpcServerCall): void {
+  (call as unknown as { _readableState: { highWaterMark: number } })._readableState.highWaterMark = 0;
 }
 
 /**
