@@ -14,14 +14,12 @@ export default {
     'snappy',
     'typescript-native',
     'oxlint-tsgolint',
-    // Installed by scripts/install-platformatic.mjs.
-    '@platformatic/kafka',
   ],
   workspaces: {
     '.': {
       // The root is the package that users install: its program needs what the packages of the workspace import, and its tools use them.
       ignoreDependencies: [
-        ...[/^@ottla\//, /hono/, '@peculiar/x509', 'cron-parser', 'level', 'lmdb', 'pino', 're2js'],
+        ...[/^@ottla\//, /hono/, /^@peculiar\//, 'reflect-metadata', 'cron-parser', 'level', 'lmdb', 'pino', 're2js'],
         ...[/^csv-/, 'hyparquet-writer', 'openid-client', 'pg-copy-streams', /^react(-dom)?$/, '@tanstack/react-query'],
       ],
       entry: ['scripts/*.{mjs,ts}', 'scripts/package/*.mjs', 'test-e2e/**/*.ts', 'bench/**/*.ts', 'fuzz/main.ts', 'fuzz/test/*.ts', 'examples/**/*.ts', '!examples/frameworks/**'],

@@ -7,16 +7,10 @@ import e2e, { compiledSources } from './test-e2e/vitest.config.ts';
 const folders = '{packages,fuzz,bench,examples,scripts}';
 const kinds = ['slow', 'unfrozen', 'sim', 'docs', 'search'];
 
-/**
- * Most code of a test runs only briefly, and in Node 20 the optimising compiler would use a third of the processor time for it. With this
- * flag, it starts four times later. Newer lines of Node lack the flag.
- */
-const laterOptimisation = process.versions.node.startsWith('20.') ? ['--interrupt-budget=540000'] : [];
-
-/** In strict mode a skipped test fails the run. Node's own zstd is tested by the parts of CI with newer lines of Node. */
+/** In strict mode a skipped test fails the run. */
 const noSkips: Reporter = {
   onTestCaseResult: (test) => {
-    if (test.result().state !== 'skipped' || test.fullName.includes("with Node's own zstd")) return;
+    if (test.result().state !== 'skipped') return;
     console.error(`SKIPPED ${test.module.relativeModuleId}: ${test.fullName}`);
     process.exitCode = 1;
   },
@@ -69,17 +63,16 @@ function project(name: string, isBuilt: boolean): ViteUserConfig {
       exclude: ['**/node_modules/**', ...(isQuick ? [`**/*.{${kinds.join()}}.test.*`] : [])],
       setupFiles: [
         ...(name === 'unfrozen' ? [] : ['scripts/frozen-prototype.mjs']),
-        'scripts/real-paths.mjs',
         'scripts/fixed-seeds.mjs',
         'scripts/equal-bytes.mjs',
         ...(isBuilt ? ['scripts/bundled-programs.mjs'] : []),
       ],
       pool: 'forks',
       // Most objects of a test are short-lived, so a larger young generation saves collections.
-      execArgv: ['--max-semi-space-size=64', ...laterOptimisation],
+      execArgv: ['--max-semi-space-size=64'],
       server: { deps: { external: isBuilt ? [/\/dist\//] : [] } },
       // Translating the sources takes longer than most test files.
-      experimental: { fsModuleCache: !isBuilt },
+      fsModuleCache: !isBuilt,
       // Only a test that hangs takes that long, also on a busy machine.
       testTimeout: 120_000,
       hookTimeout: 60_000,

@@ -1,7 +1,7 @@
 version: 2
 updates:
   - package-ecosystem: npm
-    directories: [/, /docs, /scripts/platformatic]
+    directories: [/, /docs]
     schedule:
       interval: weekly
     cooldown:

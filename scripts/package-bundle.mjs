@@ -24,7 +24,7 @@ export async function writeBundle(distribution, entryPoints, manifest) {
     splitting: true,
     platform: 'node',
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     logLevel: 'error',
     metafile: true,
     inject: [join(root, 'scripts/package/module-url.mjs')],

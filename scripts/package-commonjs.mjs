@@ -21,7 +21,7 @@ export async function writeCommonJs(distribution, entryPoints, { outputs }) {
     const { code } = await transform(readFileSync(join(distribution, file), 'utf8'), {
       format: 'cjs',
       platform: 'node',
-      target: 'node20',
+      target: 'node26',
       // This second copy of the code counts towards the installed size. Names stay and lines are short, for stack traces.
       minifyWhitespace: true,
       lineLimit: 120,

@@ -4,14 +4,12 @@
  */
 
 import { build } from './build.mjs';
-import { installPlatformatic } from './install-platformatic.mjs';
 import { isInstalled, markInstalled } from './installed-lock.mjs';
 import { npm, run } from './run.mjs';
 
-const [major, minor] = process.versions.node.split('.').map(Number);
-if (major < 20 || (major === 20 && minor < 19)) {
+if (Number.parseInt(process.versions.node, 10) < 26) {
   console.error(
-    `Ottla needs Node 20.19 or newer; this is ${process.version}. Install a newer Node and run the command again.`,
+    `Ottla needs Node 26 or newer; this is ${process.version}. Install a newer Node and run the command again.`,
   );
   process.exit(1);
 }
@@ -26,14 +24,6 @@ if (!installed) {
     process.exit(1);
   }
   markInstalled();
-}
-
-const needsTestClients = !['prestart', 'prepack', 'prepack-client', 'prerelease'].includes(
-  process.env.npm_lifecycle_event,
-);
-if (needsTestClients && (await installPlatformatic()) !== 0) {
-  console.error('@platformatic/kafka could not be installed: the output above says why.');
-  process.exit(1);
 }
 
 if (!installed) console.error('Building (once, later only what changed) …');

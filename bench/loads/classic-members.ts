@@ -85,7 +85,7 @@ async function becomeStable(members: readonly Member[], partitions: number): Pro
     const generations = new Set(members.map(({ readGeneration }) => readGeneration));
     return generations.size === 1 && readBy(members, 0).size === partitions;
   };
-  for (const endMs = performance.now() + timeoutMs; !isStable(); ) {
+  for (const endMs = performance.now() + timeoutMs; !isStable();) {
     if (performance.now() > endMs) throw new Error('the group is not stable');
     for (const member of members) member.hurry();
     await sleep(hurryMs);

@@ -29,7 +29,7 @@ async function readTopic({ port, topic, partitions, records }: TopicLoad): Promi
   const { exchange, close } = await connect(port);
   const offsets = new Array<number>(partitions).fill(0);
   // Like Kafka's consumers, it begins behind the last partition that has brought records.
-  for (let read = 0, first = 0; read < records; ) {
+  for (let read = 0, first = 0; read < records;) {
     const wanted = offsets.map((_, index) => (first + index) % partitions);
     const response = decodeFetchResponse(
       openResponse(await exchange(request(topic, wanted, offsets)), ApiKey.Fetch, version).body,

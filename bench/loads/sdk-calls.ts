@@ -66,7 +66,7 @@ async function openCalls(dist: string, options: { readonly bootstrapServers: str
     poll: async (count: number) => {
       const consumer = new Consumer({ ...options, autoOffsetReset: 'earliest' });
       consumer.assign([{ topic: record.topic, partition: 0 }]);
-      for (let left = count; left > 0; ) left -= (await consumer.poll(1000)).length;
+      for (let left = count; left > 0;) left -= (await consumer.poll(1000)).length;
       await consumer.close();
     },
     eachRecord: (count: number) => runUntil(count, (handled) => ({ eachRecord: () => handled(1) })),

@@ -50,7 +50,7 @@ async function consume({ dist, connection, topic, count }: SdkEvents): Promise<v
   const consumer = new Consumer({ ...connection, autoOffsetReset: 'earliest' });
   consumer.assign([{ topic, partition: 0 }]);
   const endMs = performance.now() + readMsMax;
-  for (let next = 0; next < count; ) {
+  for (let next = 0; next < count;) {
     if (performance.now() > endMs) throw new Error(`the consumer has received only ${next} of ${count} records`);
     for (const { offset, value } of await consumer.poll(1000)) {
       // A comparison of all bytes would cost as much as the SDK does.

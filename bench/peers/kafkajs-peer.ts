@@ -41,7 +41,7 @@ async function consume(work: ConsumeWork): Promise<WorkOutcome> {
       ],
     });
   const count = new ConsumeCount(work);
-  for (let position = 0, next = fetch(0); ; ) {
+  for (let position = 0, next = fetch(0); ;) {
     const part = (await next).responses[0]?.partitions[0];
     if (part === undefined || part.errorCode !== 0) throw new Error(`a fetch failed with error ${part?.errorCode}`);
     const messages = part.messages.filter(({ offset }) => Number(offset) >= position);

@@ -41,7 +41,7 @@ async function consume(work: ConsumeWork): Promise<WorkOutcome> {
       topics: [{ topicId: described.id, partitions: [{ ...position, fetchOffset }] }],
     });
   const count = new ConsumeCount(work);
-  for (let position = 0n, next = fetch(0n); ; ) {
+  for (let position = 0n, next = fetch(0n); ;) {
     const batches = (await next).responses[0]?.partitions[0]?.records ?? [];
     const from = position;
     const last = batches.at(-1);

@@ -103,7 +103,7 @@ async function repairRound(
   // A leader refuses records until it has opened its log.
   await until('the topic takes records', async () => (await write(0.1).catch(() => 0)) > 0, waitMsMax);
   // The first records warm the nodes, and make the backlog large enough for the repair to outlast the measurement.
-  for (let megabytes = 0; megabytes < backlogMegabytesPerSecond * (seconds + 1); ) megabytes += await write(1);
+  for (let megabytes = 0; megabytes < backlogMegabytesPerSecond * (seconds + 1);) megabytes += await write(1);
   const before = await write(seconds);
   await cluster.kill(victim);
   await until('the repair begins', async () => (await copies()).length > 0, waitMsMax);

@@ -94,7 +94,7 @@ async function measure({ options, progress }: BenchContext, parties: Parties): P
   const startMs = performance.now();
   const points: [minutes: number, mebibytes: number][] = [];
   let rounds = 0;
-  for (let minutes = 0; minutes < options.minutes || points.length < 3; ) {
+  for (let minutes = 0; minutes < options.minutes || points.length < 3;) {
     rounds += await application.call<number>(load);
     const mebibytes = (await liveHeapBytes(node.process.pid, join(folder, 'heap'))) / 2 ** 20;
     minutes = (performance.now() - startMs) / 60_000;

@@ -253,7 +253,7 @@ async function latenciesDuring(bootstrapServers: string, work: () => Promise<voi
   const once = async (): Promise<number> => {
     const started = performance.now();
     const { offset } = await producer.send({ topic: 'end', value: 'now' });
-    for (let last = -1; last < offset; ) last = (await consumer.poll(1000)).at(-1)?.offset ?? last;
+    for (let last = -1; last < offset;) last = (await consumer.poll(1000)).at(-1)?.offset ?? last;
     return performance.now() - started;
   };
   consumer.assign([{ topic: 'end', partition: 0 }]);

@@ -92,7 +92,7 @@ export async function whenDone(
   engine: Engine,
   { application, inputs, msMax = queryMsMax }: { application: string; inputs: readonly string[]; msMax?: number },
 ): Promise<void> {
-  for (const endMs = Date.now() + msMax; !(await isDone(node, application, inputs)); ) {
+  for (const endMs = Date.now() + msMax; !(await isDone(node, application, inputs));) {
     if (engine.hasEnded || Date.now() > endMs) throw new Error(`${application} did not finish`);
     await sleep(50);
   }

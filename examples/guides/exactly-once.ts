@@ -11,7 +11,7 @@ const consumer = await client.consumer({
 consumer.subscribe(['payments']);
 
 // A service would loop forever.
-for (let copied = 0; copied === 0; ) {
+for (let copied = 0; copied === 0;) {
   const records = await consumer.poll(1_000);
   if (records.length === 0) continue;
   try {

@@ -180,6 +180,6 @@ function commandOf({ language, file, code, output }: Sample): string[] {
     .replaceAll('127.0.0.1:9092', node.kafkaBootstrap);
   const copy = join(copies, `${basename(file)}.mjs`);
   const tsconfigRaw = { compilerOptions: { experimentalDecorators: true } };
-  writeFileSync(copy, transformSync(onThisNode, { loader: 'ts', target: 'node20', tsconfigRaw }).code);
+  writeFileSync(copy, transformSync(onThisNode, { loader: 'ts', target: 'node26', tsconfigRaw }).code);
   return [process.execPath, copy];
 }

@@ -48,7 +48,7 @@ export const kafkaFrames: Target = {
 function inChunks(stream: Uint8Array, seed: number): Uint8Array[] {
   const chance = createSeededRandomness(seed);
   const chunks: Uint8Array[] = [];
-  for (let at = 0; at < stream.length; ) {
+  for (let at = 0; at < stream.length;) {
     const size = chance.pick([1, 2, 3, 5, 64, 1_000, 70_000]);
     chunks.push(stream.slice(at, at + size));
     at += size;

@@ -12,7 +12,7 @@ export async function watchingProxy(port: number, watch: (bytes: Buffer) => unkn
   const server = createServer({ noDelay: true }, (client) => {
     const upstream = connect({ host: '127.0.0.1', port, noDelay: true });
     let turn: Promise<unknown> = Promise.resolve();
-    client.on('data', (bytes) => {
+    client.on('data', (bytes: Buffer) => {
       turn = turn.then(() => watch(bytes)).then(() => upstream.write(bytes));
     });
     upstream.pipe(client);

@@ -44,7 +44,7 @@ function uncompressSnappy(bytes: Buffer): Buffer {
   if (!bytes.subarray(0, blockStreamMagic.length).equals(blockStreamMagic))
     return snappyUncompress(bytes, { asBuffer: true }) as Buffer;
   const blocks: Buffer[] = [];
-  for (let at = blockStreamHeaderBytes; at < bytes.length; ) {
+  for (let at = blockStreamHeaderBytes; at < bytes.length;) {
     const end = at + 4 + bytes.readInt32BE(at);
     blocks.push(snappyUncompress(bytes.subarray(at + 4, end), { asBuffer: true }) as Buffer);
     at = end;

@@ -24,7 +24,7 @@ export class RawClient {
     this.socket = socket;
     socket.setNoDelay(true);
     socket.on('error', () => undefined);
-    socket.on('data', (chunk) => this.#data(chunk));
+    socket.on('data', (chunk: Buffer) => this.#data(chunk));
     socket.on('close', () => {
       this.isClosed = true;
       this.closedAtMs = performance.now();

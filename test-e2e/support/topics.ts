@@ -81,7 +81,7 @@ async function readFromLeader(
     const [nodeId = ''] = Object.keys(cluster.findLeaderForPartitions(topic, [partition]));
     const broker = await cluster.findBroker({ nodeId });
     let taken = 0;
-    for (let position = range.from; ; ) {
+    for (let position = range.from; ;) {
       const requested = [{ partition, fetchOffset: position, maxBytes: fetchBytesMax }];
       const request = {
         maxWaitTime: 500,

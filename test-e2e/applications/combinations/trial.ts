@@ -159,7 +159,7 @@ export class Trial implements Surroundings {
     try {
       consumer.assign(await consumer.partitionsFor(topic));
       const all = [];
-      for (let records; (records = await consumer.poll(600)).length > 0; ) all.push(...records);
+      for (let records; (records = await consumer.poll(600)).length > 0;) all.push(...records);
       return all.map(({ key, value }) => ({ key: key ?? '', value: value ?? '' }));
     } catch (error) {
       // The application has not seen this error, so it must not count as its stop.
@@ -243,7 +243,7 @@ export class Trial implements Surroundings {
     const { errors } = this.#process!;
     const { time } = this.world;
     const startMs = time.elapsedMs;
-    for (let exactChecks = 0; exactChecks < 2; ) {
+    for (let exactChecks = 0; exactChecks < 2;) {
       await this.pass(exactChecks > 0 ? stableMs : 1_000 + (time.elapsedMs - startMs) / 4);
       if (errors.length > 0) throw errors[0];
       try {

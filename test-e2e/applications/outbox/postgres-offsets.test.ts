@@ -123,7 +123,7 @@ class Ledger {
     );
     const file = `${root}.cache/compiled/postgres-offsets-${group}.mjs`;
     mkdirSync(`${root}.cache/compiled`, { recursive: true });
-    writeFileSync(file, transformSync(here, { loader: 'ts', target: 'node20' }).code);
+    writeFileSync(file, transformSync(here, { loader: 'ts', target: 'node26' }).code);
     const instance = spawn(process.execPath, [file], {
       env: { ...process.env, ...this.#postgres.env, PGAPPNAME: group },
     });

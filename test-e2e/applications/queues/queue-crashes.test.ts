@@ -150,7 +150,7 @@ async function addJobs(
   history: QueueHistory,
   state: { readonly isOver: boolean },
 ): Promise<void> {
-  for (let serial = 0; !state.isOver; ) {
+  for (let serial = 0; !state.isOver;) {
     const batch = Array.from({ length: 4 }, () => {
       serial += 1;
       const at = serial % 9 === 0 ? Date.now() + (serial % 2_000) : undefined;

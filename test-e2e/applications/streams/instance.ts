@@ -47,7 +47,7 @@ const streams = new Streams(topology, {
 process.once('SIGTERM', () => void streams.close());
 process.on('message', (state) => void reach(state).then(() => process.send?.('done')));
 await streams.run();
-process.disconnect();
+process.disconnect?.();
 
 async function reach(state: unknown): Promise<void> {
   await streams.start();

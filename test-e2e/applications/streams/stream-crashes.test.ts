@@ -174,7 +174,7 @@ async function readResults(
   const values = new Map<string, (string | null)[]>();
   consumer.assign(partitions);
   await until(`${topic} is read`, async () => {
-    for (let records; (records = await consumer.poll(20)).length > 0; )
+    for (let records; (records = await consumer.poll(20)).length > 0;)
       for (const { key, value } of records) values.set(key!, [...(values.get(key!) ?? []), value]);
     return ends.every((end) => (consumer.positionNow(end) ?? -1) >= end.offset);
   });

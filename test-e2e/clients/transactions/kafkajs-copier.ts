@@ -39,7 +39,7 @@ for (const [partition, offset] of next) consumer.seek({ topic, partition, offset
 
 async function copyBatch({ batch: { partition, messages } }: kafkajs.EachBatchPayload): Promise<void> {
   const fresh = messages.filter(({ offset }) => Number(offset) >= (next.get(partition) ?? 0));
-  for (let at = 0; at < fresh.length; )
+  for (let at = 0; at < fresh.length;)
     if (await copy(partition, fresh.slice(at, at + transactionRecordsMax))) at += transactionRecordsMax;
 }
 

@@ -68,7 +68,7 @@ function fill(path: string, wantedBytes: number): void {
   const { bavail, bsize } = statfsSync(path.replace(/ballast$/, ''));
   const file = openSync(path, 'w');
   try {
-    for (let bytes = bavail * bsize - wantedBytes; bytes > 0; )
+    for (let bytes = bavail * bsize - wantedBytes; bytes > 0;)
       bytes -= writeSync(file, Buffer.alloc(Math.min(bytes, mebibyte)));
   } catch {
     // The volume is full, because the node has written too.

@@ -83,7 +83,7 @@ test('doctor keeps reporting a caller that has the same ids and no leader', asyn
 
   await expect.poll(doctor).toContain('other cluster');
   // The caller sends only one hello, which is kept for 3 seconds.
-  for (const endMs = Date.now() + 5_000; Date.now() < endMs; ) expect(await doctor()).toContain('other cluster');
+  for (const endMs = Date.now() + 5_000; Date.now() < endMs;) expect(await doctor()).toContain('other cluster');
   await second.kill();
   await expect.poll(doctor).not.toContain('other cluster');
 });

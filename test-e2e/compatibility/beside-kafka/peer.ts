@@ -119,7 +119,7 @@ class Connection {
       this.isClosed = true;
       this.#hear?.('closed');
     });
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       for (const frame of this.#splitter.push(chunk)) this.#hear?.(frame);
     });
   }

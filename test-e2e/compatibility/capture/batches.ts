@@ -70,7 +70,7 @@ function batchesOf(frame: CapturedFrame): Buffer[] {
 
 function splitBatches(records: Buffer): Buffer[] {
   const batches: Buffer[] = [];
-  for (let at = 0; at < records.length; ) {
+  for (let at = 0; at < records.length;) {
     const end = at + 12 + records.readInt32BE(at + 8);
     batches.push(Buffer.from(records.subarray(at, end)));
     at = end;

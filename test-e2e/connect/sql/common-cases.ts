@@ -139,7 +139,7 @@ export const commonCases: Cases = {
       : "select 1 from information_schema.processlist where command like 'Binlog Dump%' and state rlike 'net|client|sent all'";
     await trial.until('the server waits for the reader', waits);
     let largest = 0;
-    for (let count = source.records.length; count < 20_000; ) {
+    for (let count = source.records.length; count < 20_000;) {
       const { length } = (await source.poll()).records;
       [count, largest] = [count + length, Math.max(largest, length)];
     }

@@ -150,5 +150,5 @@ function copyProgram(path: string, project: string, address = '127.0.0.1:9093'):
 
 async function compile(path: string, outdir: string, bundle = false): Promise<void> {
   const outExtension = { '.js': '.mjs' };
-  await build({ entryPoints: [path], outdir, bundle, outExtension, platform: 'node', format: 'esm', target: 'node20' });
+  await build({ entryPoints: [path], outdir, bundle, outExtension, platform: 'node', format: 'esm', target: 'node26' });
 }

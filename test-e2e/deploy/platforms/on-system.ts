@@ -95,6 +95,6 @@ async function install(project: string, tarball: string, { npmFlags }: System): 
     external: ['ottla'],
     format: 'esm',
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
   });
 }

@@ -64,7 +64,7 @@ test('a node that is killed while it writes 1 GiB of log starts with all records
   });
   await producer.connect();
   let acknowledged = 0;
-  for (let killed: Promise<void> | undefined; killed === undefined; ) {
+  for (let killed: Promise<void> | undefined; killed === undefined;) {
     const messages = Array.from({ length: batchRecords }, (_, index) => ({
       partition: 0,
       value: Buffer.alloc(valueBytes, acknowledged + index),

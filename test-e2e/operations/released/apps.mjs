@@ -147,7 +147,7 @@ async function values(topic, count) {
   });
   consumer.assign([{ topic, partition: 0 }]);
   const found = [];
-  for (const end = Date.now() + 90_000; found.length < count && Date.now() < end; )
+  for (const end = Date.now() + 90_000; found.length < count && Date.now() < end;)
     found.push(...(await consumer.poll(1000)).map(({ value }) => value));
   await consumer.close();
   return found;

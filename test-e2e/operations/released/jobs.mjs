@@ -72,7 +72,7 @@ async function workUntil(...awaited) {
     },
     { onError: () => {} },
   );
-  for (const end = Date.now() + 90_000; !awaited.every((data) => came.includes(data)) && Date.now() < end; )
+  for (const end = Date.now() + 90_000; !awaited.every((data) => came.includes(data)) && Date.now() < end;)
     await sleep(100);
   await worker.close();
   return came.sort();
@@ -86,7 +86,7 @@ async function records(topic, count) {
   const consumer = new Consumer({ bootstrapServers, autoOffsetReset: 'earliest', valueDeserializer: serdes.string });
   consumer.assign(await consumer.partitionsFor(topic));
   const found = [];
-  for (const end = Date.now() + 90_000; found.length < count && Date.now() < end; )
+  for (const end = Date.now() + 90_000; found.length < count && Date.now() < end;)
     found.push(...(await consumer.poll(1000)));
   await consumer.close();
   return found;

@@ -91,7 +91,7 @@ await Promise.all([accounts.close(), ranked.close(), producer.close(), admin.clo
 async function work(count) {
   const came = [];
   const worker = ranked.work(({ data }) => came.push(data));
-  for (const end = Date.now() + 90_000; came.length < count && Date.now() < end; ) await sleep(100);
+  for (const end = Date.now() + 90_000; came.length < count && Date.now() < end;) await sleep(100);
   await worker.close();
   return came;
 }
@@ -100,7 +100,7 @@ async function mirrored() {
   const consumer = new Consumer({ bootstrapServers, autoOffsetReset: 'earliest', valueDeserializer: serdes.string });
   consumer.assign([{ topic: 'app-mirrored', partition: 0 }]);
   const found = [];
-  for (const end = Date.now() + 90_000; found.length < copied.length && Date.now() < end; )
+  for (const end = Date.now() + 90_000; found.length < copied.length && Date.now() < end;)
     found.push(...(await consumer.poll(1000)));
   await consumer.close();
   return found.map(({ value }) => value);

@@ -60,7 +60,7 @@ function transfer({ client, ledger, letters }, id, amount, beforeCommit = () => 
 async function work({ letters }, count) {
   const came = [];
   const worker = letters.work(({ data }) => came.push(data));
-  for (const end = Date.now() + 90_000; came.length < count && Date.now() < end; ) await sleep(100);
+  for (const end = Date.now() + 90_000; came.length < count && Date.now() < end;) await sleep(100);
   await worker.close();
   return came;
 }

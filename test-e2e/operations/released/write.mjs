@@ -78,7 +78,7 @@ for (let first = 0; first === 0; await new Promise((resolve) => setTimeout(resol
 
 const member = new Consumer({ bootstrapServers, groupId: 'billing', autoOffsetReset: 'earliest' });
 member.subscribe(['plain']);
-for (let count = 0; count < 3000; ) count += (await member.poll(1000)).length;
+for (let count = 0; count < 3000;) count += (await member.poll(1000)).length;
 await member.commit();
 await member.close();
 await admin.setGroupOffsets('audit', [{ topic: 'plain', partition: 1, offset: 17 }]);

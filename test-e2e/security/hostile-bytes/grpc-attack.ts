@@ -19,7 +19,7 @@ export async function attackCalls(plan: Plan, listener: 'grpc' | 'peer'): Promis
   while (!plan.isOver(listener)) {
     const raw = await openRaw(plan.ports[listener]);
     raw.socket.write(joined(preface, settings, settingsAcknowledged));
-    for (let stream = 1; stream < streamsPerConnection * 2 && !raw.isClosed && !plan.isOver(listener); ) {
+    for (let stream = 1; stream < streamsPerConnection * 2 && !raw.isClosed && !plan.isOver(listener);) {
       let waitMs = 0;
       for (let left = callsAtOnce; left > 0 && !plan.isOver(listener); left -= 1, stream += 2) {
         const chance = plan.chanceOf(plan.take(listener));
@@ -40,7 +40,7 @@ function callOf(plan: Plan, stream: number, chance: SeededRandomness): Uint8Arra
   const headers = frameOf(frameType.headers, endHeaders, stream, headerBlock(headersOf(method.path, chance)));
   const messages = joined(...messagesOf(plan, method.requestType, chance));
   const pieces: Uint8Array[] = [headers];
-  for (let at = 0; at < messages.length; ) {
+  for (let at = 0; at < messages.length;) {
     const piece = messages.subarray(at, at + chance.pick([1, 5, 100, 16_384, 16_384]));
     pieces.push(frameOf(frameType.data, 0, stream, piece));
     at += piece.length;

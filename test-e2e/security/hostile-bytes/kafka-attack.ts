@@ -18,7 +18,7 @@ export async function attackKafka(plan: Plan): Promise<void> {
   while (!plan.isOver('kafka')) {
     const raw = await openRaw(plan.ports.kafka);
     const { localPort } = raw.socket;
-    for (let sent = 0; sent < framesPerConnectionMax && !raw.isClosed && !plan.isOver('kafka'); ) {
+    for (let sent = 0; sent < framesPerConnectionMax && !raw.isClosed && !plan.isOver('kafka');) {
       const burst = makeBurst(plan, localPort);
       sent += burst.frames.length;
       await send(raw, burst);
@@ -83,7 +83,7 @@ function isComplete(frame: Uint8Array | undefined): boolean {
 }
 
 async function inPieces(raw: Raw, bytes: Buffer, chance: SeededRandomness): Promise<void> {
-  for (let at = 0; at < bytes.length && !raw.isClosed; ) {
+  for (let at = 0; at < bytes.length && !raw.isClosed;) {
     const length = chance.pick([1, 3, 7, 61, 500, 3_000]);
     raw.socket.write(bytes.subarray(at, at + length));
     at += length;

@@ -103,7 +103,7 @@ async function bundle(folder: string): Promise<void> {
     splitting: true,
     platform: 'node',
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     logLevel: 'error',
     plugins: [ownPackages(sourcesOf(join(folder, 'packages')))],
   });

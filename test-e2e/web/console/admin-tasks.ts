@@ -76,7 +76,7 @@ export const adminTasks: Tasks = {
     try {
       consumer.subscribe(['gaps']);
       const next = new Map<number, number>();
-      for (let read = 0; read < 120; ) {
+      for (let read = 0; read < 120;) {
         const records = (await consumer.poll(1_000)).filter(
           ({ value }) => String(Buffer.from(value as Uint8Array)) !== 'aborted',
         );

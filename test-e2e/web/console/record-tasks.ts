@@ -294,7 +294,7 @@ export async function browseLargeRecords({ admin, producer, call }: Scene): Prom
       timestamp: startMs + partition,
     });
   const seen: string[] = [];
-  for (let cursor = ''; seen.length < 4; ) {
+  for (let cursor = ''; seen.length < 4;) {
     const { records, to } = await call(
       'GET',
       `api/v1/topics/wide/browse?limit=${Math.min(2, 4 - seen.length)}${cursor}`,

@@ -1,5 +1,5 @@
 /** FAULT-138, FAULT-145: the memory for frames that are never completed is limited. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { FrameMemory } from '../src/frame-memory.ts';
 import { MemoryBudget } from '../src/memory-budget.ts';
@@ -36,13 +36,13 @@ test('waiting frames get memory in order, when a frame of their size class is co
   expect(frames.isShort).toBe(false);
 });
 
-test('for any sequence of events, no memory is lost and no limit is exceeded', () => {
+test('for any sequence of events, no memory is lost and no limit is exceeded', async () => {
   const step = fc.record({
     kind: fc.constantFrom('ask', 'finish', 'drop', 'leave'),
     bytes: fc.constantFrom(1000, 70_000, mebibyte, 2 * mebibyte, 9 * mebibyte),
     pick: fc.nat(20),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
       const budget = new MemoryBudget(30 * mebibyte);
       const frames = new FrameMemory(budget);

@@ -3,7 +3,7 @@
  * crashes and changes of the coordinator. `npm run model` does the same for 3 members and 3 partitions, which takes longer.
  * FAULT-120: no partition ever has two owners (INV-GROUP-4), and from every state the group becomes stable.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { seeded } from './members.ts';
 import { Model } from './model/model.ts';
@@ -28,9 +28,9 @@ test.each([
   expect(() => search(new Model({ members: 2, partitions: 2 }, plants[plant]))).toThrow(violation);
 });
 
-test('the search leaves out nothing that a real group does', () => {
+test('the search leaves out nothing that a real group does', async () => {
   const model = new Model({ members: 3, partitions: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer(), (seed) => walk(model, 200, seeded(seed))),
     { numRuns: 30 },
   );

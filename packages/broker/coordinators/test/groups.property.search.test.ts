@@ -3,15 +3,15 @@
  * records. FAULT-116, FAULT-121, FAULT-124, FAULT-127: acknowledged offsets never decrease, no partition has two owners
  * in a generation (INV-GROUP-1, INV-GROUP-2), and every member becomes stable when the faults end.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Draw, History, ModelMember, seeded } from './members.ts';
 import { Rig } from './rig.ts';
 
 const partitions = 12;
 
-test('every member becomes stable, each partition has one owner, and no committed offset decreases', () => {
-  fc.assert(
+test('every member becomes stable, each partition has one owner, and no committed offset decreases', async () => {
+  await fc.assert(
     fc.property(fc.integer(), (seed) => {
       const draw = seeded(seed);
       const rig = new Rig();

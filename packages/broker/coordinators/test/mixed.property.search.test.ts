@@ -2,7 +2,7 @@
  * Groups with members of both protocols that join, leave and crash in any order, while the coordinator moves. FAULT-120:
  * no partition has two owners during an upgrade or a downgrade, and every partition has one when the faults end.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Draw, seeded } from './members.ts';
 import { ClassicClient, ConsumerClient, type MixedClient } from './mixed-clients.ts';
@@ -20,8 +20,8 @@ function checkOwners(clients: readonly MixedClient[], seed: number): void {
   if (new Set(owned).size !== owned.length) throw new Error(`a partition has two owners with seed ${seed}`);
 }
 
-test('members of both protocols never share a partition, and read all of them in the end', () => {
-  fc.assert(
+test('members of both protocols never share a partition, and read all of them in the end', async () => {
+  await fc.assert(
     fc.property(fc.integer(), (seed) => {
       const draw = seeded(seed);
       const rig = new Rig();

@@ -4,7 +4,7 @@
  */
 import { ErrorCode } from '@ottla/base';
 import { batchOf, startTestNode, storedBatches, type TestClient, type TestNode } from '@ottla/broker/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 
 async function filled(sizes: readonly number[], node: TestNode, client: TestClient): Promise<void> {
@@ -22,7 +22,7 @@ async function filled(sizes: readonly number[], node: TestNode, client: TestClie
 /** Reads from an offset to the end, as a consumer does. Returns the base offsets of the received batches. */
 async function readAll(node: TestNode, client: TestClient, from: number, bytesMax: number): Promise<number[]> {
   const seen: number[] = [];
-  for (let offset = from; ; ) {
+  for (let offset = from; ;) {
     const response = await node.settle(client.fetch([{ topic: 't', offset, bytesMax }], { bytesMax }));
     const partition = response.responses[0]!.partitions[0]!;
     expect(partition.errorCode).toBe(ErrorCode.NONE);
@@ -41,7 +41,7 @@ async function readAll(node: TestNode, client: TestClient, from: number, bytesMa
 
 test('fetches from any offset and with any limit return the rest of the log, each batch once', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.integer({ min: 1, max: 12 }), { minLength: 1, maxLength: 25 }),
       fc.integer({ min: 1, max: 6000 }),
       fc.boolean(),
@@ -145,7 +145,7 @@ test.each([
   await node.time.advance(5000);
 
   const recordCounts: number[] = [];
-  for (let offset = 0; offset < batches; ) {
+  for (let offset = 0; offset < batches;) {
     const { responses } = await node.settle(client.fetch([{ topic: 't', offset }]));
     const found = storedBatches(responses[0]!.partitions[0]!.records);
     recordCounts.push(...found.map(({ recordCount }) => recordCount));

@@ -6,7 +6,7 @@ import { CodecId, ErrorCode } from '@ottla/base';
 import { batchOf, startTestNode, storedBatches } from '@ottla/broker/testing';
 import { ApiKey, type MetadataResponse, type ProduceResponse } from '@ottla/kafka-protocol';
 import { nodeCrc32c } from '@ottla/platform-node';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 
 function changed(
@@ -64,7 +64,7 @@ test('FAULT-95 for any invalid batch, the error is never UNKNOWN_SERVER_ERROR an
   let taken = 0;
 
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.tuple(fc.integer({ min: 0, max: 90 }), fc.integer({ min: 0, max: 255 })), { maxLength: 4 }),
       fc.boolean(),
       async (flips, recount) => {

@@ -199,7 +199,7 @@ export class Connection {
   }
 
   #receive(chunk: Uint8Array): void {
-    for (let at = 0; at < chunk.length && !this.isClosed; ) {
+    for (let at = 0; at < chunk.length && !this.isClosed;) {
       const target = this.#frame?.bytes ?? this.#size;
       const count = Math.min(target.length - this.#filled, chunk.length - at);
       const isInPlace = chunk.buffer === target.buffer && chunk.byteOffset + at === target.byteOffset + this.#filled;

@@ -62,7 +62,7 @@ async function logWith(batches: readonly Uint8Array[], settings: Partial<LogSett
 
 async function baseOffsetsOf(rig: Rig, log: PartitionLog): Promise<number[]> {
   const offsets: number[] = [];
-  for (let offset: number = log.startOffset; offset < log.endOffset; ) {
+  for (let offset: number = log.startOffset; offset < log.endOffset;) {
     const outcome = await read(rig, log, offset);
     if (outcome.kind !== 'batches') throw new Error(outcome.kind);
     for (const chunk of outcome.chunks) forEachBatch(chunk, (at) => void offsets.push(batchBaseOffset(chunk, at)));

@@ -189,7 +189,7 @@ class Pair {
 /** All results of a log without compaction. */
 async function stateOf({ rig, log }: Side, epochMax: number): Promise<unknown> {
   const chunks: Uint8Array[] = [];
-  for (let offset = 0; offset < log.endOffset; ) {
+  for (let offset = 0; offset < log.endOffset;) {
     const found = await read(rig, log, offset);
     if (found.kind !== 'batches') throw new Error(JSON.stringify(found));
     chunks.push(...found.chunks.map((chunk) => chunk.slice()));

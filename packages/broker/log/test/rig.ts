@@ -220,7 +220,7 @@ export async function read(
 /** Everything from the start of the log to its end. Fails for damaged data. */
 export async function readAll(rig: Rig, log: PartitionLog): Promise<ReadValue[]> {
   const values: ReadValue[] = [];
-  for (let offset: number = log.startOffset; offset < log.endOffset; ) {
+  for (let offset: number = log.startOffset; offset < log.endOffset;) {
     const outcome = await read(rig, log, offset);
     if (outcome.kind !== 'batches') throw new Error(`offset ${offset}: ${JSON.stringify(outcome)}`);
     if (outcome.nextOffset <= offset) throw new Error(`no progress at offset ${offset}`);

@@ -50,7 +50,7 @@ export class DirectoryStore implements ObjectStore {
       try {
         const { position, length } = range ?? { position: 0, length: (await file.stat()).size };
         const bytes = new Uint8Array(length);
-        for (let at = 0; ; ) {
+        for (let at = 0; ;) {
           const { bytesRead } = await file.read(bytes, at, Math.min(pieceBytesMax, length - at), position + at);
           at += bytesRead;
           moved();

@@ -139,7 +139,7 @@ export class S3Store implements ObjectStore {
     const { prefix } = this.#options;
     return this.#request('list', folder, { signal, progressed }, async ({ Bucket, Key: Prefix }, moved) => {
       const request = { Bucket, Prefix, StartAfter: after && prefix + after, MaxKeys: listedKeysMax };
-      for (let ContinuationToken: string | undefined; ; ) {
+      for (let ContinuationToken: string | undefined; ;) {
         const command = new ListObjectsV2Command({ ...request, ContinuationToken });
         const { objects, repeatWith } = s3PageOf(await this.#client.send(command, endedBy(signal)), ContinuationToken);
         if (repeatWith === undefined)

@@ -64,7 +64,7 @@ export function acquire(
   let checkpointChars = 0;
   const room = Math.min(recordsMax, limiter.locksMax - locks.size, limiter.rate.room);
   let hasReturned = false;
-  for (let sizeMax = room, skipped = 0; offsets.length < sizeMax && skipped < dyingRecordsMax; ) {
+  for (let sizeMax = room, skipped = 0; offsets.length < sizeMax && skipped < dyingRecordsMax;) {
     limiter.unparkWindowless();
     const heap = lock.hasSuspects ? level.suspects : ready.lowest(level, mayBegin);
     const offset = ready.first(heap);

@@ -134,7 +134,7 @@ export function decodePage({ index, bytes }: StoredPage): StoredRun[] | undefine
     return Number.NaN;
   };
   const runs: StoredRun[] = [];
-  for (let endOffset = index * pageOffsets; at < bytes.length; ) {
+  for (let endOffset = index * pageOffsets; at < bytes.length;) {
     const [startOffset, length, storedState, deliveries] = [endOffset + read(), read(), read(), read()];
     const heldBits = (storedState & phaseMask) === Phase.held ? storedState & Held.all : 0;
     const isCancelled = (heldBits & Held.cancelled) !== 0;

@@ -188,7 +188,7 @@ function play(seed: number): void {
     const phases = (['open', 'held', 'dying', 'dead'] as const).map((phase) => model.in(phase).length);
     expect([ready + blocked + delayed, held, dying, dead]).toEqual(phases);
     expect(rig.queue.startOffset).toBe(model.in('open', 'held', 'dying')[0]?.offset ?? rig.log.length);
-    for (let holder = 10; take(holder, 50) > 0; ) holder += 1_000 + draw(1e6);
+    for (let holder = 10; take(holder, 50) > 0;) holder += 1_000 + draw(1e6);
     const left = model.in('open').filter((record) => model.must(record, rig.nowMs));
     // Only suspects stay, while the holder of the last call has one.
     if (!rig.queue.mayDeliver) expect(left).toEqual([]);

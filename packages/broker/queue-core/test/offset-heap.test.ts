@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { OffsetHeap } from '../src/collections/offset-heap.ts';
 
-test('an offset heap returns the lowest offset, for any mix of runs, repeats and single offsets', () => {
+test('an offset heap returns the lowest offset, for any mix of runs, repeats and single offsets', async () => {
   const steps = fc.array(fc.record({ startOffset: fc.nat(30), pushes: fc.nat(6), pops: fc.nat(6) }));
 
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const heap = new OffsetHeap();
       const model: number[] = [];

@@ -117,7 +117,7 @@ export class Rig {
   }
 
   store(): void {
-    for (let isComplete = false; !isComplete; ) {
+    for (let isComplete = false; !isComplete;) {
       const write = this.queue.takeWrite();
       this.storePages(write.pages);
       this.storedOffset = write.nextOffset;

@@ -1,5 +1,5 @@
 import { decimalSchema, decimalToBytes, type StructSchema } from '@ottla/connect';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { writerOf } from '../src/json/write.ts';
 import { bytesWriterOf } from '../src/json/write-bytes.ts';
@@ -26,7 +26,7 @@ const row = fc
     return Object.fromEntries(members.filter((_, index) => index !== absent));
   });
 
-test('a series of structs has the same bytes as their text, also around one that is refused', () => {
+test('a series of structs has the same bytes as their text, also around one that is refused', async () => {
   const [toText, toBytes] = [writerOf(schema, options), bytesWriterOf(schema, options, '[', ']')];
   const attempt = (write: () => Uint8Array | string): Uint8Array | string => {
     try {
@@ -36,7 +36,7 @@ test('a series of structs has the same bytes as their text, also around one that
     }
   };
 
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.record({ a: row, b: fc.option(row) })), (drawn) => {
       const values = drawn.flatMap((value) => [value, value, value]);
       const written = values.map((value) => attempt(() => toBytes(value)));
@@ -48,10 +48,10 @@ test('a series of structs has the same bytes as their text, also around one that
   );
 });
 
-test('a short decimal has the Base64 of its bytes', () => {
+test('a short decimal has the Base64 of its bytes', async () => {
   const write = writerOf(decimalSchema(0), options);
 
-  fc.assert(
+  await fc.assert(
     fc.property(fc.bigInt(-(10n ** 14n), 10n ** 14n), fc.bigInt(0n, 46n), (number, shift) => {
       const digits = String(number >> shift);
       expect(write(digits)).toBe(`"${Buffer.from(decimalToBytes(digits, 0)).toString('base64')}"`);

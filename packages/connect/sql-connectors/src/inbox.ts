@@ -67,7 +67,7 @@ export class Inbox<Item> {
   /** The first items up to the end, or up to the one that reaches `bytesMax`. The others are dropped as they come. */
   async collect(sizeOf: (item: Item) => number, bytesMax: number): Promise<Item[]> {
     const kept: Item[] = [];
-    for (let bytes = 0; !this.isDrained; )
+    for (let bytes = 0; !this.isDrained;)
       for (const item of await this.take(true)) {
         if (bytes < bytesMax) kept.push(item);
         bytes += sizeOf(item);

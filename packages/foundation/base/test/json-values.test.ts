@@ -1,5 +1,5 @@
 import { runInNewContext } from 'node:vm';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import ts from 'typescript';
 import { expect, test } from 'vitest';
 import { type JsonLoss, readJson, stringifyWithBigints, writeJson, writeJsonReporting } from '../src/index.ts';
@@ -123,7 +123,7 @@ test('large integers and large numbers keep their kind, and no string is taken f
   expect(stringifyWithBigints([1e20, -(2n ** 63n)])).toBe('[100000000000000000000,-9223372036854775808]');
 });
 
-test('any value comes back, wherever its digits lie in the text', () => {
+test('any value comes back, wherever its digits lie in the text', async () => {
   const large = fc.bigInt({ min: 2n ** 53n, max: 2n ** 70n });
   const leaf = fc.oneof(
     large,
@@ -135,7 +135,7 @@ test('any value comes back, wherever its digits lie in the text', () => {
     fc.string(),
   );
 
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(leaf, fc.array(leaf, { maxLength: 4 }), fc.record({ a: leaf, bb: leaf })), (value) => {
       expect(readJson(writeJson(value) as string)).toEqual(value);
     }),

@@ -1,12 +1,12 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { OffsetMap } from '../src/offset-map.ts';
 
-test('an offset map behaves like a Map, also across blocks and above 32 bits', () => {
+test('an offset map behaves like a Map, also across blocks and above 32 bits', async () => {
   const offset = fc.oneof(fc.nat(100), fc.integer({ min: 2 ** 40 - 40, max: 2 ** 40 + 40 }));
   const steps = fc.array(fc.tuple(fc.boolean(), offset, offset), { maxLength: 300, size: 'max' });
 
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const map = new OffsetMap<object>();
       const model = new Map<number, object>();

@@ -2,7 +2,7 @@
  * Random commands for sessions, keys, elections, ACLs, credentials and features. There are few different names, so that
  * commands often affect the same ones.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { ElectionId, KeyCondition, KeyOperation, MetadataCommand, Revision, SessionId } from '../src/index.ts';
 
 /** Session ids are revisions, so small numbers match some of the sessions. */

@@ -11,7 +11,7 @@ import {
   type PartitionIndex,
   type TopicId,
 } from '@ottla/base';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   applyDelta,
@@ -234,8 +234,8 @@ function carryOut(commands: readonly MetadataCommand[]): {
   return { images, records, planned };
 }
 
-test('an image that is restored from its snapshot is equal and has the same hash', () => {
-  fc.assert(
+test('an image that is restored from its snapshot is equal and has the same hash', async () => {
+  await fc.assert(
     fc.property(history, (commands) => {
       const image = carryOut(commands).images.at(-1) ?? emptyImage;
 
@@ -249,8 +249,8 @@ test('an image that is restored from its snapshot is equal and has the same hash
   );
 });
 
-test('a replay of the log from its bytes has the same image at every step', () => {
-  fc.assert(
+test('a replay of the log from its bytes has the same image at every step', async () => {
+  await fc.assert(
     fc.property(history, (commands) => {
       const { images, records } = carryOut(commands);
 
@@ -263,8 +263,8 @@ test('a replay of the log from its bytes has the same image at every step', () =
   );
 });
 
-test('every node has the same state hash at every index, also one that started from a snapshot', () => {
-  fc.assert(
+test('every node has the same state hash at every index, also one that started from a snapshot', async () => {
+  await fc.assert(
     fc.property(history, fc.nat(), (commands, when) => {
       const { images, planned } = carryOut(commands);
       const start = when % images.length;
@@ -283,8 +283,8 @@ test('every node has the same state hash at every index, also one that started f
   );
 });
 
-test('delta(a, b) applied to a is b, for any two images of a history', () => {
-  fc.assert(
+test('delta(a, b) applied to a is b, for any two images of a history', async () => {
+  await fc.assert(
     fc.property(history, fc.nat(), fc.nat(), (commands, one, other) => {
       const { images } = carryOut(commands);
       const from = images[one % images.length] ?? emptyImage;
@@ -299,8 +299,8 @@ test('delta(a, b) applied to a is b, for any two images of a history', () => {
   );
 });
 
-test('the replay of a plan never fails, also on another image', () => {
-  fc.assert(
+test('the replay of a plan never fails, also on another image', async () => {
+  await fc.assert(
     fc.property(history, history, (one, other) => {
       const start = carryOut(one).images.at(-1) ?? emptyImage;
 
@@ -314,8 +314,8 @@ test('the replay of a plan never fails, also on another image', () => {
   );
 });
 
-test('a reply is true after the replay of its records', () => {
-  fc.assert(
+test('a reply is true after the replay of its records', async () => {
+  await fc.assert(
     fc.property(history, (commands) => {
       let image = emptyImage;
       for (const one of commands) {
@@ -329,8 +329,8 @@ test('a reply is true after the replay of its records', () => {
   );
 });
 
-test('the invariants of an image hold after every command', () => {
-  fc.assert(
+test('the invariants of an image hold after every command', async () => {
+  await fc.assert(
     fc.property(history, (commands) => {
       const { images } = carryOut(commands);
       for (const [index, image] of images.entries()) checkInvariants(images[index - 1] ?? emptyImage, image);

@@ -1,5 +1,5 @@
 import { firstLife, isValidPosition, sharedEndOffset, type TopicLife } from '@ottla/base';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { emptyImage, lifeOf, replayAll, restoredLife, snapshotRecords, topicByName } from '../src/index.ts';
 import { continuedLivesMax } from '../src/limits.ts';
@@ -18,7 +18,7 @@ test('a position is valid up to the end of the point, and stale above it', () =>
   expect(isValidPosition(b, { lifeId: 'other', partition: 0, endOffset: 1 })).toBe(false);
 });
 
-test('after any chain of replacements, no life shares too much, and source, origin and replaced life are exact', () => {
+test('after any chain of replacements, no life shares too much, and source, origin and replaced life are exact', async () => {
   const step = fc.record({ source: fc.nat(), end: fc.nat() });
   const property = fc.property(fc.array(step, { maxLength: 10 }), (steps) => {
     const first = { life: a, records: ['a', 'a', 'a', 'a'] };
@@ -39,7 +39,7 @@ test('after any chain of replacements, no life shares too much, and source, orig
     }
   });
 
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });
 
 test('a long chain forgets old lives, but not its origin', () => {

@@ -1,7 +1,7 @@
 /**
  * Received data is validated, never asserted. A node keeps its invariants and continues after any well-formed message.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { it } from 'vitest';
 import type { Entry, Membership } from '../src/index.ts';
 import { entryId, indexOf, LoneNode, nodeId, termOf } from './cluster/lone-node.ts';
@@ -55,8 +55,8 @@ const input = fc.oneof(
   { weight: 1, arbitrary: fc.constantFrom('tick', 'propose', 'read', 'patience' as const) },
 );
 
-it('no sequence of messages violates an assertion of a node', () => {
-  fc.assert(
+it('no sequence of messages violates an assertion of a node', async () => {
+  await fc.assert(
     fc.property(fc.array(input, { maxLength: 40 }), fc.constantFrom([1, 2, 3], [1]), (inputs, voters) => {
       const lone = new LoneNode({ voters, log: [1, 1, 2], commit: 1 });
       let before = lone.status;

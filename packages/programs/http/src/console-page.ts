@@ -45,7 +45,7 @@ export async function consolePage(c: Context<HttpEnv>, node: NodeAccess): Promis
     // The names of the other files change with their content.
     ...(isPage ? { 'content-security-policy': policy } : { 'cache-control': 'max-age=31536000, immutable' }),
   };
-  const body = new Blob([packed]).stream();
+  const body = new Blob([packed as Uint8Array<ArrayBuffer>]).stream();
   const linkPrefix = c.env.incoming.mount?.linkPrefix ?? '';
   if (isPage && linkPrefix !== '') {
     const page = await new Response(body.pipeThrough(new DecompressionStream('gzip'))).text();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { EventBuffer, sharedEvent } from '../src/live/event-buffer.ts';
 import { KeyPosition } from '../src/live/key-position.ts';
@@ -16,7 +16,7 @@ const steps = [
 const positionAt = (offset: number | undefined) =>
   new KeyPosition({ lifeId: 't', partition: 0, offset, isPinned: false, skipsDeleted: false });
 
-it('a reader gets each record once and in order, however pages, the feed and reconnects interleave', () => {
+it('a reader gets each record once and in order, however pages, the feed and reconnects interleave', async () => {
   const property = fc.property(fc.array(fc.constantFrom(...steps), { maxLength: 80, size: 'max' }), (drawn) => {
     const written: number[] = [];
     const received: number[] = [];
@@ -55,7 +55,7 @@ it('a reader gets each record once and in order, however pages, the feed and rec
 
     expect(received).toEqual(written);
   });
-  fc.assert(property, { numRuns: 1_000 });
+  await fc.assert(property, { numRuns: 1_000 });
 });
 
 it('an event counts once for all its readers, and until the last one has taken or dropped it', () => {

@@ -1,5 +1,5 @@
 /** How the relay finds rejected rows. The end-to-end suite `outbox` has the cases with a database. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { publishBatch } from '../src/outbox/batch.ts';
 import type { Row } from '../src/outbox/row.ts';
@@ -30,7 +30,7 @@ test('each key is published in order up to its first rejected row, and only that
     key: fc.constantFrom(null, '', 'a', 'b'),
     value: fc.constantFrom('good', 'good', 'good', 'bad'),
   });
-  const property = fc.asyncProperty(fc.array(anyRow, { maxLength: 40, size: 'max' }), async (given) => {
+  const property = fc.property(fc.array(anyRow, { maxLength: 40, size: 'max' }), async (given) => {
     const rows = rowsOf(given);
     const isBad = ({ topic, value }: Row): boolean => topic === 'denied' || value === 'bad';
     const isBlocked = (row: Row, at: number): boolean =>

@@ -88,7 +88,7 @@ export class Appender {
     const terms = termsOf(append, enlistment);
     const expectedPosition = terms === undefined ? (expected ?? -1) : undefined;
     let mayBeStored = false;
-    for (const attempts = link.newAttempts(); ; ) {
+    for (const attempts = link.newAttempts(); ;) {
       options.signal?.throwIfAborted();
       enlistment?.ensureUsable();
       const firstAttempt = !mayBeStored && options.id === undefined;

@@ -91,7 +91,7 @@ export class TopicLink {
 
   /** Repeats work that changes nothing. */
   async repeating<Result>(work: () => Promise<Result>): Promise<Result> {
-    for (const attempts = this.newAttempts(); ; ) {
+    for (const attempts = this.newAttempts(); ;) {
       try {
         return await work();
       } catch (thrown) {

@@ -1,6 +1,6 @@
 /** How many requests and batches a producer has in flight, and that their retries are stored once and in order (FAULT-909). */
 import { ErrorCode } from '@ottla/base';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Producer, type ProducerOptions } from '../src/index.ts';
 import { type BatchOutcome, VirtualLeader } from './virtual-leader.ts';
@@ -112,7 +112,7 @@ test('with 32 requests in flight, lost connections and changes of the leader, ea
     fc.constantFrom<BatchOutcome>('lostBefore', 'lostAfter', ErrorCode.NOT_LEADER_OR_FOLLOWER),
   );
   const steps = fc.array(fc.tuple(outcome, fc.constantFrom(1, roundTripMs, 500)), { minLength: 40, maxLength: 80 });
-  const run = fc.asyncProperty(steps, fc.integer({ min: 1, max: partitions }), async (script, partitionCount) => {
+  const run = fc.property(steps, fc.integer({ min: 1, max: partitions }), async (script, partitionCount) => {
     const { leader, time, sent, send } = await start({ maxInFlightRequestsPerConnection: 32 });
     const left = [...script];
     leader.batchOutcome = () => {

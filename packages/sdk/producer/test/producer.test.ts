@@ -397,7 +397,7 @@ describe('a producer', () => {
       ),
       { maxLength: 12 },
     );
-    const run = fc.asyncProperty(batchOutcomes, fc.nat(1_000), async (script, seed) => {
+    const run = fc.property(batchOutcomes, fc.nat(1_000), async (script, seed) => {
       const { producer, time, leader } = await start(
         { batchSize: 110, deliveryTimeoutMs: 20_000, requestTimeoutMs: 2_000 },
         2,

@@ -282,7 +282,7 @@ export class TestDriver {
   #run(): void {
     // A record that waits for its order needs two snapshots.
     const roundsMin = (): number => (this.#tasks.some(({ order }) => order?.isWaiting === true) ? 3 : 1);
-    for (let quietRounds = 0; quietRounds < roundsMin(); ) {
+    for (let quietRounds = 0; quietRounds < roundsMin();) {
       let isBusy = false;
       this.#calls.step(this.#tasks);
       this.#spreadTime();

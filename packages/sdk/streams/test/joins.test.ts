@@ -1,5 +1,5 @@
 /** Joins in the test driver. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { jsonTopic, serdes, TestDriver, Topology } from '../src/index.ts';
 import { textsOf } from './texts.ts';
@@ -26,10 +26,10 @@ test('time in one partition causes no miss of an outer join in another (S6)', ()
 
 test.each(['join', 'leftJoin'] as const)(
   'a %s by a foreign key equals the join of SQL after random changes (S7)',
-  (kind) => {
+  async (kind) => {
     const key = fc.constantFrom('a', 'b', 'c', 'ab');
     const change = fc.tuple(fc.constantFrom('orders', 'customers'), key, fc.option(fc.oneof(key, fc.constant('none'))));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(change, { minLength: 20, maxLength: 40 }), (changes) => {
         const topology = new Topology();
         const orders = topology.table('orders');
@@ -57,7 +57,7 @@ test.each(['join', 'leftJoin'] as const)(
   },
 );
 
-test('within the grace, the order of arrival does not change a join with a table (S9)', () => {
+test('within the grace, the order of arrival does not change a join with a table (S9)', async () => {
   const records = [
     ['prices', '1', 10],
     ['orders', 'x', 12],
@@ -66,7 +66,7 @@ test('within the grace, the order of arrival does not change a join with a table
     ['prices', null, 17],
     ['orders', 'z', 18],
   ] as const;
-  for (const order of fc.sample(fc.shuffledSubarray([...records], { minLength: 6 }), { numRuns: 30 })) {
+  for (const order of await fc.sample(fc.shuffledSubarray([...records], { minLength: 6 }), { numRuns: 30 })) {
     const topology = new Topology();
     topology
       .stream('orders')

@@ -1,9 +1,9 @@
 /** The fast way to read JSON, against `JSON.parse`. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { JsonReader } from '../src/encoding/json-reader.ts';
 
-test('the reader has the result or the error of JSON.parse', () => {
+test('the reader has the result or the error of JSON.parse', async () => {
   const tokens = [
     ...'0 -0 7 -7 01 -01 - 1. 1.5 -0.25 .5 1.2.3 1e3 1E-2 +1 999999999999999 9007199254740993 123456789012345678901'.split(
       ' ',
@@ -56,7 +56,7 @@ test('the reader has the result or the error of JSON.parse', () => {
   const name = fc.constantFrom('b', 'b', 'b', 'é', '0', '', '__proto__', 'toString');
   let general = 0;
 
-  fc.assert(
+  await fc.assert(
     fc.property(
       name,
       token,
@@ -89,8 +89,8 @@ test('lists of text, numbers and literals do not reach the general parser after 
   expect(general).toBe(1);
 });
 
-test('a number with many digits is rounded as JSON.parse rounds it', () => {
-  fc.assert(
+test('a number with many digits is rounded as JSON.parse rounds it', async () => {
+  await fc.assert(
     fc.property(fc.stringMatching(/^-?[1-9]\d{5,8}\.\d{6,11}$/), (digits) => {
       const reader = new JsonReader(() => ({ a: 0 }));
       reader.read(Buffer.from('{"a":0}'));

@@ -160,7 +160,7 @@ async function changelogOf(applicationId: string): Promise<{ offset: number; row
   const consumer = new Consumer({ ...client, isolationLevel: 'read_committed', autoOffsetReset: 'earliest' });
   consumer.assign([{ topic: `${applicationId}-counts-changelog`, partition: 0 }]);
   const all: { offset: number; row: Row }[] = [];
-  for (let records; (records = await settle(consumer.poll(600))).length > 0; )
+  for (let records; (records = await settle(consumer.poll(600))).length > 0;)
     for (const { offset, key, value } of records)
       all.push({ offset, row: [binaryOf(key!), value === null ? '' : binaryOf(value)] });
   await settle(consumer.close());

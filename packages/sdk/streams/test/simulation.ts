@@ -180,7 +180,7 @@ export class Simulation {
 
   /** Runs these tasks until none has anything left to do. */
   drain(runners: readonly Runner[] = this.runners): void {
-    for (let quietRounds = 0; quietRounds < 3; ) {
+    for (let quietRounds = 0; quietRounds < 3;) {
       quietRounds += 1;
       runners[0]!.seen = new Map(this.committed);
       this.listen(runners[0]!, runners);

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { anyValue } from '../src/encoding/codec.ts';
 import { entriesEnd } from '../src/encoding/ids.ts';
@@ -84,7 +84,7 @@ test('a state directory keeps rows, checkpoints and its identity, and serves one
   await second.close();
 });
 
-test('each value comes back from its packed form', () => {
+test('each value comes back from its packed form', async () => {
   // fast-check assigns its keys, which fails for a name of the frozen prototype.
   const key = fc.string({ unit: 'binary' }).filter((name) => name === '__proto__' || !(name in Object.prototype));
   const value = fc.anything({
@@ -97,7 +97,7 @@ test('each value comes back from its packed form', () => {
   });
   const withoutZero = value.filter((one) => !fc.stringify(one).includes('-0'));
 
-  fc.assert(
+  await fc.assert(
     fc.property(withoutZero, (one) => {
       expect(anyValue.unpack(anyValue.pack(one))).toEqual(one);
     }),

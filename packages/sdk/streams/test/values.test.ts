@@ -1,6 +1,6 @@
 /** Keys and values without a serde, and objects that several branches get. */
 import { serdes } from '@ottla/client-core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { anyValue, codecOf, plainOutput } from '../src/encoding/codec.ts';
 import { bytesOfData } from '../src/encoding/ids.ts';
@@ -21,7 +21,7 @@ const leaves = [
 ];
 const keys = new InternalKeys();
 
-test('each generated value comes back exactly', () => {
+test('each generated value comes back exactly', async () => {
   const all = {
     withDate: true,
     withMap: true,
@@ -37,7 +37,7 @@ test('each generated value comes back exactly', () => {
     values: [...leaves, fc.constant(undefined), fc.constant(-0), fc.constant(/a/u)],
   });
 
-  fc.assert(
+  await fc.assert(
     fc.property(values, (value) => {
       expect(anyValue.unpack(anyValue.pack(value))).toStrictEqual(value);
       expect(anyValue.decode(bytesOfData(anyValue.encode(value)))).toStrictEqual(value);
@@ -84,7 +84,7 @@ test.each([
   expect(() => plainOutput.encode(value)).toThrow(message);
 });
 
-test('each generated key comes back, and the order of its fields does not matter', () => {
+test('each generated key comes back, and the order of its fields does not matter', async () => {
   const rebuilt = (key: unknown): unknown => {
     if (Array.isArray(key)) return key.map(rebuilt);
     if (Object.is(key, -0)) return 0;
@@ -96,7 +96,7 @@ test('each generated key comes back, and the order of its fields does not matter
     );
   };
 
-  fc.assert(
+  await fc.assert(
     fc.property(fc.anything({ values: leaves, key: fc.constantFrom('a', 'b', 'c', '1') }), (key) => {
       expect(keys.unpack(keys.pack(key))).toStrictEqual(rebuilt(key));
       expect(keys.pack(rebuilt(key))).toBe(keys.pack(key));

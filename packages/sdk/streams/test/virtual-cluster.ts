@@ -97,7 +97,7 @@ export async function readAll(topic: string): Promise<string[]> {
   const consumer = new Consumer({ ...client, ...texts, isolationLevel: 'read_committed', autoOffsetReset: 'earliest' });
   consumer.assign(await settle(consumer.partitionsFor(topic)));
   const all: string[] = [];
-  for (let records; (records = await settle(consumer.poll(600))).length > 0; )
+  for (let records; (records = await settle(consumer.poll(600))).length > 0;)
     all.push(...records.map(({ key, value }) => `${String(key)}=${String(value)}`));
   await settle(consumer.close());
   return all;

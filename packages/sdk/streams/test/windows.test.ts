@@ -1,5 +1,5 @@
 /** Windows and event time in the test driver. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { TestDriver, Topology, type WindowShape, type WindowView } from '../src/index.ts';
 import { textsOf } from './texts.ts';
@@ -39,8 +39,8 @@ test.each([
 
 test.each([{ sizeMs: 10, advanceMs: 5 }, { slidingMs: 10 }, { gapMs: 4 }])(
   'restarts change no final result of %o (S5), and its state stays bounded (S14)',
-  (shape) => {
-    const steps = fc.sample(fc.tuple(fc.nat(2), fc.nat(25)), { numRuns: 120 });
+  async (shape) => {
+    const steps = await fc.sample(fc.tuple(fc.nat(2), fc.nat(25)), { numRuns: 120 });
     const [steady, restarted] = [false, true].map((restarts) => {
       const driver = new TestDriver(windowCounts(shape, { graceMs: 3 }));
       for (const [index, [key, delay]] of steps.entries()) {

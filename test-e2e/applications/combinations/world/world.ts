@@ -50,7 +50,7 @@ export class World {
   async run<Result>(work: Promise<Result>): Promise<Result> {
     const state = { hasEnded: false };
     void Promise.allSettled([work]).then(() => (state.hasEnded = true));
-    for (let pacedUntilMs = 0; !state.hasEnded; ) {
+    for (let pacedUntilMs = 0; !state.hasEnded;) {
       if (this.#failure !== undefined) throw this.#failure;
       if (this.time.elapsedMs > runMsMax) throw new Error('the run does not end');
       await this.time.step();

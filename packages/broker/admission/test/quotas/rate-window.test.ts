@@ -1,5 +1,5 @@
 /** The calculation of quotas, with random clients in virtual time. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { RateWindow, type RateWindowShape } from '../../src/quotas/rate-window.ts';
 
@@ -31,8 +31,8 @@ function waitingClient(
   });
 }
 
-test('INV-QUOTA-1: when a throttled client continues, its window has less than twice the limit', () => {
-  fc.assert(
+test('INV-QUOTA-1: when a throttled client continues, its window has less than twice the limit', async () => {
+  await fc.assert(
     fc.property(shape, fc.integer({ min: 1, max: 5000 }), startMs, steps, (of, limit, start, all) => {
       const sent = waitingClient(of, limit, { startMs: start, steps: all });
       const windowsWorth = (limit / 1000) * of.samples * of.sampleMs;
@@ -48,8 +48,8 @@ test('INV-QUOTA-1: when a throttled client continues, its window has less than t
   );
 });
 
-test('a client below its limit is never throttled', () => {
-  fc.assert(
+test('a client below its limit is never throttled', async () => {
+  await fc.assert(
     fc.property(shape, fc.integer({ min: 1000, max: 100_000 }), startMs, steps, (of, limit, start, all) => {
       const window = new RateWindow(of);
       let nowMs = start;
@@ -66,8 +66,8 @@ test('a client below its limit is never throttled', () => {
   );
 });
 
-test('a client that sends as much as possible reaches its limit on average', () => {
-  fc.assert(
+test('a client that sends as much as possible reaches its limit on average', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 100, max: 1_000_000 }),
       startMs,
@@ -110,8 +110,8 @@ test('amounts leave the window after its last sample, and a cancelled amount doe
   expect([window.amount(15_999), window.amount(16_000)]).toEqual([500, 0]);
 });
 
-test('the amount in the window equals the sum over a list of all records', () => {
-  fc.assert(
+test('the amount in the window equals the sum over a list of all records', async () => {
+  await fc.assert(
     fc.property(shape, startMs, steps, (of, start, all) => {
       const window = new RateWindow(of);
       const list: { readonly sample: number; readonly amount: number }[] = [];

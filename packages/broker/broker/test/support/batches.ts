@@ -51,7 +51,7 @@ export interface StoredBatch {
 export function storedBatches(bytes: Uint8Array | null): StoredBatch[] {
   const batches: StoredBatch[] = [];
   const all = Buffer.from(bytes ?? []);
-  for (let at = 0; at + 61 <= all.length; ) {
+  for (let at = 0; at + 61 <= all.length;) {
     const length = all.readInt32BE(at + 8) + 12;
     if (at + length > all.length) break;
     const baseOffset = Number(all.readBigInt64BE(at));

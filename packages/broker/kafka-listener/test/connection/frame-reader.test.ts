@@ -1,6 +1,6 @@
 import { ungrantedFrameBytesMax } from '@ottla/admission';
 import { BufferPool } from '@ottla/base';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { FrameReader } from '../../src/connection/frame-reader.ts';
 
@@ -14,9 +14,9 @@ function stream(sizes: readonly number[]): Buffer {
   );
 }
 
-test('the frames do not depend on the chunks of the stream, and each needs its memory first', () => {
+test('the frames do not depend on the chunks of the stream, and each needs its memory first', async () => {
   const size = fc.oneof(fc.integer({ min: 8, max: 300 }), fc.integer({ min: 60_000, max: 150_000 }));
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(size, { maxLength: 6 }),
       fc.array(fc.integer({ min: 1, max: 90_000 }), { minLength: 1 }),
@@ -26,7 +26,7 @@ test('the frames do not depend on the chunks of the stream, and each needs its m
         const frames: Uint8Array[] = [];
         let cut = 0;
         let mostUngranted = 0;
-        for (let at = 0; at < bytes.length; ) {
+        for (let at = 0; at < bytes.length;) {
           const length = cuts[cut++ % cuts.length]!;
           const chunk = Buffer.from(bytes.subarray(at, at + length));
           reader.push(chunk);

@@ -7,7 +7,7 @@ import { topicNamed } from '@ottla/broker';
 import { batchOf, startTestNode, type TestClient, type TestNode, testCaller } from '@ottla/broker/testing';
 import { ApiKey, type FetchResponse } from '@ottla/kafka-protocol';
 import { failedFetch } from '@ottla/services';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { FetchSession } from '../../src/sessions/fetch-session.ts';
 
@@ -79,7 +79,7 @@ const forgottenAndAskedAgain = [
 
 test('an incremental response has exactly the differences between two full responses', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 5, maxLength: 30 }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 5, maxLength: 30 }), async (steps) => {
       const node = await startTestNode();
       await node.createTopic('t', 3);
       const [client, full] = [await node.connect(), await node.connect()];

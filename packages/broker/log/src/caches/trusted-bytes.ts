@@ -156,7 +156,7 @@ export class TrustedFile {
   endFrom(from: number): number {
     const expiredMs = this.#clock.monotonicMs() - this.#trustMs;
     let end = from;
-    for (let before = -1; end > before; ) {
+    for (let before = -1; end > before;) {
       before = end;
       for (const span of this.#spans) if (span.sinceMs > expiredMs && span.from <= end && span.to > end) end = span.to;
     }

@@ -49,7 +49,7 @@ export class Scrubber {
   async run(): Promise<void> {
     const { intervalMs, bytesPerSecond, ports, isAllowed } = this.#parts;
     if (bytesPerSecond === 0) return;
-    for (let waitMs = Math.min(intervalMs, SCRUB_FIRST_PASS_MS); await this.#sleep(waitMs); ) {
+    for (let waitMs = Math.min(intervalMs, SCRUB_FIRST_PASS_MS); await this.#sleep(waitMs);) {
       waitMs = Math.min(intervalMs, SCRUB_FIRST_PASS_MS);
       if (isAllowed?.() === false) continue;
       const beganMs = ports.clock.monotonicMs();

@@ -136,7 +136,7 @@ function recordEnd(file: Uint8Array, at: number, marker: Uint8Array, crc32c: Crc
 function readEntries(record: Uint8Array, entries: JournalEntry[]): void {
   const view = viewOf(record);
   const tableEnd = recordHeadBytes + view.getUint32(12);
-  for (let at = recordHeadBytes, dataAt = tableEnd; at < tableEnd; ) {
+  for (let at = recordHeadBytes, dataAt = tableEnd; at < tableEnd;) {
     const bytes = view.getUint32(at + 4);
     const name = record.subarray(at + entryHeadBytes, at + entryHeadBytes + view.getUint8(at + 8));
     entries.push({ name, position: view.getUint32(at), bytes, chunks: [record.subarray(dataAt, dataAt + bytes)] });

@@ -31,7 +31,7 @@ export function crcOfBatches(batches: Uint8Array, previous: number): number {
   tables ??= createTables();
   const { remainders, low, high } = tables;
   let crc = previous | 0;
-  for (let at = 0; at < batches.length; ) {
+  for (let at = 0; at < batches.length;) {
     const size = batchSizeBytes(batches, at);
     assert(size >= batchHeaderBytes && at + size <= batches.length, 'the journal takes complete batches');
     assert(size < digits * digits, 'the journal takes small batches');

@@ -46,7 +46,7 @@ export async function readKey(index: KeyIndex, read: KeyRead): Promise<KeyPage> 
     const page = { ...found, endOffset, isBlocked: undecided !== undefined, blockingProducerId: undecided?.producerId };
     if (found.records.length > 0 || !log.settings.compacted || read.endOffset <= endOffset) return page;
     // The key had offset 5 when the read began. If 9 was written since and compaction has removed 5, "no record" was never true.
-    for (const { committedEnd } = index; index.endOffset < committedEnd; ) await index.advance();
+    for (const { committedEnd } = index; index.endOffset < committedEnd;) await index.advance();
     const later = await index.find({
       key,
       startOffset: endOffset,

@@ -57,7 +57,7 @@ export class Run {
     this.file = file;
     this.header = header;
     this.firstLeaf = 1 + header.filterBlocks;
-    for (let { rowCount } = header, firstBlock = this.firstLeaf; rowCount > 0; ) {
+    for (let { rowCount } = header, firstBlock = this.firstLeaf; rowCount > 0;) {
       this.#levels.unshift({ firstBlock, rowCount });
       const blocks = Math.ceil(rowCount / rowsPerBlock);
       firstBlock += blocks;

@@ -37,7 +37,7 @@ export async function firstUndecided(
   }
   const name = `${key.hash} ${key.check}`;
   let startOffset = Math.max(unstableOffset, records.startOffset, decidedEnds.get(index)?.get(name) ?? 0);
-  for (let hasOwn = false; startOffset < endOffset; ) {
+  for (let hasOwn = false; startOffset < endOffset;) {
     const [row] = await index.find({
       key,
       startOffset,

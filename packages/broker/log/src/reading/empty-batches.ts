@@ -63,7 +63,7 @@ async function readAfter(emptyEnd: Offset, request: ReadRequest, read: Read): Pr
     readAhead: false,
     range: undefined,
   };
-  for (let startOffset = emptyEnd; ; ) {
+  for (let startOffset = emptyEnd; ;) {
     const scanned = await read({ ...scan, startOffset });
     if (scanned.kind !== 'batches') return scanned;
     if (scanned.bytes === 0) return { ...scanned, nextOffset: request.startOffset };

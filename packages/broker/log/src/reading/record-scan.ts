@@ -30,7 +30,7 @@ export async function visitBatches(
   visit: (batches: readonly Uint8Array[]) => Promise<boolean>,
 ): Promise<void> {
   let buffer = new Uint8Array(Math.max(0, Math.min(SCAN_CHUNK_BYTES, segment.writtenBytes - from)));
-  for (let position = from; position < segment.writtenBytes; ) {
+  for (let position = from; position < segment.writtenBytes;) {
     const want = Math.min(buffer.length, segment.writtenBytes - position);
     const part = buffer.subarray(0, want);
     const got = await core.shared.filePool.use(core.pathOf(segment), (file) => file.read(part, position));

@@ -119,7 +119,7 @@ export async function takeCleanStop(ports: CleanStopPorts, directory: string): P
 function linesOf(body: Uint8Array): Map<string, Uint8Array> {
   const lines = new Map<string, Uint8Array>();
   const decoder = new TextDecoder('latin1');
-  for (let at = 0; at < body.length; ) {
+  for (let at = 0; at < body.length;) {
     const end = body.indexOf(newline, at);
     if (end < 0) break;
     const keyEnd = body.indexOf(space, at);

@@ -206,7 +206,7 @@ async function startsWithValidBatch(core: LogCore, segment: SegmentName): Promis
 /** Searches byte by byte for a valid batch with a later offset. This happens only after damage. */
 async function findBatch(core: LogCore, segment: Segment, at: Break): Promise<number | undefined> {
   const rules = storedBatchRules(core.shared.ports.crc32c);
-  for (let from = at.position + 1; from + batchHeaderBytes <= at.tail.sizeBytes; ) {
+  for (let from = at.position + 1; from + batchHeaderBytes <= at.tail.sizeBytes;) {
     const chunk = new Uint8Array(Math.min(SCAN_CHUNK_BYTES, at.tail.sizeBytes - from));
     const got = await at.file.read(chunk, from);
     if (got < batchHeaderBytes) return undefined;

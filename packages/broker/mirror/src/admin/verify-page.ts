@@ -193,7 +193,7 @@ async function unknownIds(
   const ids = new Set<number | string>();
   for (const batch of batches.filter((one) => !batchIsControl(one, 0))) {
     try {
-      for (const cursor = new RecordCursor(batch, 0, { compression }); cursor.next(); )
+      for (const cursor = new RecordCursor(batch, 0, { compression }); cursor.next();)
         for (const part of parts) ids.add(schemaIdOf(cursor[part]() ?? new Uint8Array(), schemaHeaderOf(cursor, part)));
     } catch (error) {
       if (!(error instanceof RecordBatchError)) throw error;

@@ -8,7 +8,7 @@ import {
   aclKey,
   isAllowing,
 } from '@ottla/metadata-core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Note } from '../../src/plans/choice.ts';
 import { type AclsPlan, missingUsers, onlyRevocations, planAcls } from '../../src/plans/plan-acls.ts';
@@ -216,8 +216,8 @@ const anyHistory = fc.record({
   promotedAt: fc.nat(5),
 });
 
-test('no step of a sync gives a right that the source denies, and a revoked right stays only with a notice', () => {
-  fc.assert(
+test('no step of a sync gives a right that the source denies, and a revoked right stays only with a notice', async () => {
+  await fc.assert(
     fc.property(anyHistory, ({ choice, acls, syncs, promotedAt }) => {
       const target = new Target(choice);
       for (const [round, bits] of syncs.entries()) {

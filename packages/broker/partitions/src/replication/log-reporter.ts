@@ -134,7 +134,7 @@ function isAtRest({ log, isTruncating, state }: Partition): boolean {
 
 function lastEpochs(log: PartitionLog): ReportedLog['epochs'] {
   const epochs = [];
-  for (let end: number = log.durableEndOffset; end > log.startOffset && epochs.length < reportedEpochsMax; ) {
+  for (let end: number = log.durableEndOffset; end > log.startOffset && epochs.length < reportedEpochsMax;) {
     const leaderEpoch = log.epochOfOffset((end - 1) as Offset);
     if (leaderEpoch < 0) break;
     end = Math.max(log.startOffset, log.endOffsetForEpoch((leaderEpoch - 1) as LeaderEpoch).endOffset);

@@ -21,7 +21,7 @@ export async function* batchesOfRange(
     minOneBatch: true,
     readAhead: false,
   };
-  for (let offset = range.startOffset as Offset; offset < range.endOffset; ) {
+  for (let offset = range.startOffset as Offset; offset < range.endOffset;) {
     check();
     const read = await log.read({ ...request, startOffset: offset });
     if (read.kind === 'damaged') throw new Error(read.message);

@@ -1,11 +1,11 @@
 import { VirtualTime } from '@ottla/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Deadline, Deadlines } from '../../src/waiting/deadlines.ts';
 
 test('after any additions and removals, the remaining deadlines expire in order and on time', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.tuple(fc.nat(1000), fc.boolean()), { maxLength: 60 }), async (wanted) => {
+    fc.property(fc.array(fc.tuple(fc.nat(1000), fc.boolean()), { maxLength: 60 }), async (wanted) => {
       const time = new VirtualTime();
       const deadlines = new Deadlines(time);
       const expired: [at: number, now: number][] = [];

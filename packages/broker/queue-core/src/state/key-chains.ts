@@ -60,7 +60,7 @@ export class KeyChains {
   ended(offset: number): number | undefined {
     const table = this.#table;
     if ((table.state(offset) & (Flag.linked | Flag.blocked)) !== Flag.linked) return undefined;
-    for (let first = offset; ; ) {
+    for (let first = offset; ;) {
       const link = table.link(first);
       table.setState(first, table.state(first) & phaseMask);
       if (link < 0) {

@@ -1,6 +1,6 @@
 /** Divergent logs, found by leader epochs: the cases of KIP-101, KIP-279 and KIP-320. */
 import type { LeaderEpoch, Offset } from '@ottla/base';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type EpochHistory, findDivergence, replicaEndOf, truncationOffset } from '../../src/index.ts';
 
@@ -83,10 +83,10 @@ test('a follower that ends before the first record of its leader begins there', 
   expect([log.startOffset, log.epochs]).toEqual([10, []]);
 });
 
-test('the follower keeps exactly the common beginning, in at most one round for each of its records', () => {
+test('the follower keeps exactly the common beginning, in at most one round for each of its records', async () => {
   // Each epoch has one leader, so two logs with the same epoch at an offset have the same records up to there.
   const tail = fc.array(fc.constantFrom(0, 0, 1, 1, 2, 3), { maxLength: 12 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.nat(1), { maxLength: 6 }), tail, tail, (common, ofLeader, ofFollower) => {
       const sum = (steps: readonly number[], from: number): number[] => {
         let epoch = from;

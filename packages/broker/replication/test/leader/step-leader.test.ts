@@ -4,7 +4,7 @@
  * shrinks. FAULT-52: acks=all is refused if the ISR became too small between the append and the acknowledgement.
  */
 import { type BrokerId, ErrorCode, type LeaderEpoch, type Offset } from '@ottla/base';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   canCommit,
@@ -235,8 +235,8 @@ const input: fc.Arbitrary<(state: LeaderState) => LeaderInput | undefined> = fc.
 let waits = 1000;
 const nextWait = (): WaitId => wait(waits++);
 
-test('INV-HW-1 to INV-HW-5 hold after every input, and each wait gets at most one result, only when it is allowed', () => {
-  fc.assert(
+test('INV-HW-1 to INV-HW-5 hold after every input, and each wait gets at most one result, only when it is allowed', async () => {
+  await fc.assert(
     fc.property(fc.array(input, { maxLength: 60 }), (inputs) => {
       const state = leader([1, 2, 3], { minInsyncReplicas: 2 });
       const open = new Map<WaitId, { end: number; acks: 'all' | 'leader' }>();

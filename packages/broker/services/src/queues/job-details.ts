@@ -55,7 +55,7 @@ export async function readUnsortedDetails(
   jobs: readonly JobStatus[],
   valueBytesMax: number,
 ): Promise<JobDetails[]> {
-  for (let count = jobs.length; ; ) {
+  for (let count = jobs.length; ;) {
     const wanted = jobs.slice(0, count);
     const ascending = wanted.toSorted((one, other) => one.offset - other.offset);
     const details = await readDetails(context, queue, ascending, valueBytesMax);

@@ -29,7 +29,7 @@ export function serveMeasures(host: SessionHost): void {
     const queue = await currentQueue(host, addressOf(address));
     if (typeof queue === 'number') return { code: queue, records: 0 };
     let records = 0;
-    for (let from = startOffset; from < endOffset; ) {
+    for (let from = startOffset; from < endOffset;) {
       await nextTurn(host.timers);
       if (queue.core === undefined) break;
       if (!queue.dropDeletedRecords(true)) continue;
@@ -187,7 +187,7 @@ async function ageOf(host: SessionHost, partition: Partition, offset: number, co
   });
   if (read.kind !== 'batches' || read.chunks[0] === undefined) return 0;
   try {
-    for (const cursor = await openBatch(host, read.chunks[0]); cursor.next(); ) {
+    for (const cursor = await openBatch(host, read.chunks[0]); cursor.next();) {
       if (cursor.offset < offset) continue;
       const sinceMs = Math.max(cursor.timestampMs, (countsFromDue && dueMsOf(cursor.headers())) || 0);
       return sinceMs <= 0 ? 0 : Math.max(0, Math.round(host.clock.wallMs() - sinceMs));

@@ -121,7 +121,7 @@ export async function recordsIn(
   const records = new Map<number, BatchRecord>();
   for (const batch of batches) {
     try {
-      for (const cursor = await openBatch(context, batch); cursor.next(); )
+      for (const cursor = await openBatch(context, batch); cursor.next();)
         if (offsets.has(cursor.offset)) records.set(cursor.offset, recordAt(cursor));
     } catch (error) {
       // The caller reports the missing records as unreadable.
@@ -153,7 +153,7 @@ async function runsOf(
   if (batchRecordCount(batch, 0) === 0) return runs;
   const lowLevel = levelProblem(context.metadata.image(), 'jobIdPeriods');
   try {
-    for (const cursor = await openBatch(context, batch); cursor.next(); ) {
+    for (const cursor = await openBatch(context, batch); cursor.next();) {
       const { offset, timestampMs } = cursor;
       const key = readsKeys(rules) && cursor.hasKey ? hashOf(cursor.key() as Uint8Array) : undefined;
       const headers = rules.readsDelays ? cursor.headers() : [];

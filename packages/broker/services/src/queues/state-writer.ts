@@ -81,7 +81,7 @@ export class StateWriter {
     this.#isWriting = true;
     const { timers } = this.#context;
     await nextTurn(timers);
-    for (let isDone = false; this.#closedWith === undefined && (!isDone || this.#nextWait !== undefined); ) {
+    for (let isDone = false; this.#closedWith === undefined && (!isDone || this.#nextWait !== undefined);) {
       if (this.#nextWait !== undefined) this.#waitsInFlight.push(this.#nextWait);
       this.#nextWait = undefined;
       const result = await this.#writeOnce();

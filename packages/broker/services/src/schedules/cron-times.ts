@@ -13,7 +13,7 @@ const formats = new Map<string, Intl.DateTimeFormat>();
 
 /** The first run after `afterMs`. Throws if there is none. */
 export function nextCronMs(fields: CronFieldCollection, timeZone: string, afterMs: number): number {
-  for (let fromMs = afterMs; fromMs < afterMs + cronSearchYearsMax * 366 * dayMs; ) {
+  for (let fromMs = afterMs; fromMs < afterMs + cronSearchYearsMax * 366 * dayMs;) {
     const runMs = nextByNearOffsets(fields, timeZone, fromMs);
     if (runMs <= fromMs + dayMs) return runMs;
     // The zone may have another offset by then, which differs by a day at most.

@@ -67,7 +67,7 @@ async function findRun(
   identity: Readonly<Record<string, string>>,
 ): Promise<number | undefined> {
   const endOffsetMax = log.endOffset;
-  for (let startOffset = fromOffset as Offset; startOffset < endOffsetMax; ) {
+  for (let startOffset = fromOffset as Offset; startOffset < endOffsetMax;) {
     const read = await records.read({ startOffset, endOffsetMax, bytesMax: queueScanBytesMax, minOneBatch: true });
     if (read.kind === 'outOfRange') return records.startOffset;
     if (read.kind === 'damaged') throw new Error(read.message);

@@ -43,7 +43,7 @@ export class Copier {
     const open = new Set(logs.filter(({ cut, facts }) => !endsAtCut(cut, facts)));
     const errors = new Map<LedLog, unknown>();
     const writes: Promise<void>[] = [];
-    for (let progressMs = clock.monotonicMs(); open.size > 0; ) {
+    for (let progressMs = clock.monotonicMs(); open.size > 0;) {
       const asked = [...open].slice(0, readPartitionsMax);
       const ends = asked.map(({ partition }) => partition.log.endOffset);
       const reads = asked.map((led) => this.#readOf(led));

@@ -62,7 +62,7 @@ async function* chunksOf(archive: Archive, download: Download): AsyncGenerator<D
   const { startOffset, endOffset } = download;
   const entries = archive.chunks(startOffset);
   const ahead: Promise<Downloaded>[] = [];
-  for (let isListed = startOffset >= endOffset; ; ) {
+  for (let isListed = startOffset >= endOffset; ;) {
     while (!isListed && ahead.length < aheadOf(download)) {
       const entry = entries.next();
       const batches = entry.then(async (next) =>

@@ -49,7 +49,7 @@ async function changeNames(
   ownership: Ownership,
   change: (points: readonly KeptPoint[]) => readonly KeptPoint[],
 ): Promise<void> {
-  for (let written = 0, failures = 0; written < 2; ) {
+  for (let written = 0, failures = 0; written < 2;) {
     try {
       await ownership.claim(({ points }) => change(points));
       written += 1;

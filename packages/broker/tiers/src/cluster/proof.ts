@@ -101,7 +101,7 @@ export class ProofCycle {
 
   /** Waits as long as these bytes take at the configured rate. It waits a second at a time, so that a new rate applies soon. */
   async #pace(bytes: number): Promise<void> {
-    for (let left = Math.max(bytes, provedChunkBytesMin); left > 0; ) {
+    for (let left = Math.max(bytes, provedChunkBytesMin); left > 0;) {
       const { verifyBytesPerSecond } = this.#context.config();
       if (!this.#isWanted()) throw new Error('this node no longer proves the points');
       await this.#context.bucket.pause(1000 * Math.min(1, left / verifyBytesPerSecond));

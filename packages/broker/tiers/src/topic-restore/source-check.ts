@@ -107,7 +107,7 @@ export class SourceCheck {
   /** Repeats `work` while the bucket is unavailable, for up to `restoreCheckIdleMsMax`. A long attempt with progress restarts that time. */
   async #throughOutages<Result>(work: () => Promise<Result>): Promise<Result> {
     const { clock, bucket } = this.#context;
-    for (let outageAtMs = clock.monotonicMs(); ; ) {
+    for (let outageAtMs = clock.monotonicMs(); ;) {
       const { checkedBytes } = this;
       const beganMs = clock.monotonicMs();
       try {

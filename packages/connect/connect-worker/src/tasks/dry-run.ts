@@ -161,7 +161,7 @@ async function read({ spec, context }: TaskRun, samples: readonly Sample[]): Pro
     for (const one of samples) consumer.seek(one, one.offset);
     // An open transaction may keep a partition from reaching its end.
     const endMs = context.clock.monotonicMs() + triedReadMsMax;
-    for (let open = samples; open.length > 0 && bytes < batchBytes && context.clock.monotonicMs() < endMs; ) {
+    for (let open = samples; open.length > 0 && bytes < batchBytes && context.clock.monotonicMs() < endMs;) {
       for (const record of await consumer.poll(50)) {
         const count = counts.get(partitionKey(record)) ?? 0;
         if (count === triedRecordsMax) continue;

@@ -110,7 +110,7 @@ class Verification {
       },
     });
     this.#run.defer(() => task.stop?.());
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       const { records, done = false } = await task.poll();
       for (const record of records) await this.#addRow(record);
       this.#options.progressed?.(records.length);
@@ -122,7 +122,7 @@ class Verification {
     };
     // The source may be behind the table. It gets more time for as long as the differences become fewer.
     const waitMs = this.#options.waitMs ?? verifyWaitMsDefault;
-    for (let [least, endMs] = [Infinity, Infinity]; ; ) {
+    for (let [least, endMs] = [Infinity, Infinity]; ;) {
       const isLast = context.clock.monotonicMs() >= endMs;
       await this.#readTopics(rowOf);
       const verdict = await this.#verdict();
@@ -168,7 +168,7 @@ class Verification {
     const { context, spec } = this.#run;
     const waitMs = this.#options.waitMs ?? verifyWaitMsDefault;
     for (const topic of this.#topics) this.#setStartOffsets(await offsetsOf(spec.runtime, topic, 'latest'));
-    for (let [least, endMs] = [Infinity, Infinity]; ; ) {
+    for (let [least, endMs] = [Infinity, Infinity]; ;) {
       const lags = new Map(this.#starts);
       for (const { partition, offset } of await readOffsets(spec.runtime, spec.pipeline)) {
         const partitionName = `${partition['kafka_topic'] as string}/${Number(partition['kafka_partition'])}`;

@@ -47,7 +47,7 @@ export function* piecesOf(bytes: Buffer, encoding: string, separator?: string): 
     unitBytes === 2 ? 'utf16le' : 'latin1',
   );
   const decode = decoderOf(encoding);
-  for (let start = 0; start < units.length; ) {
+  for (let start = 0; start < units.length;) {
     const { stop, isQuoted } = findBreak(units, start, separator);
     // A CR at the end of the bytes may be the first half of a CRLF.
     const hasBreak = stop < units.length - 1 || units[stop] === '\n';
@@ -64,7 +64,7 @@ export function* piecesOf(bytes: Buffer, encoding: string, separator?: string): 
 export function cellsOf(row: string, separator: string, spaced = false): string[] | undefined {
   if (!spaced && !row.includes('"')) return row.split(separator);
   const cells: string[] = [];
-  for (let start = 0; start <= row.length; ) {
+  for (let start = 0; start <= row.length;) {
     const opening = openingQuote(row, start, separator);
     const closing = opening < 0 ? start - 1 : closingQuote(row, opening);
     const found = row.indexOf(separator, closing + 1);

@@ -105,7 +105,7 @@ class Batch {
   }
 
   async #writeInOrder(writes: readonly Write[]): Promise<void> {
-    for (let rest = writes; rest.length > 0; ) {
+    for (let rest = writes; rest.length > 0;) {
       const refusals = await this.#send(rest, true);
       if (typeof refusals === 'string' && rest.length > 1) {
         await this.#writeInOrder(rest.slice(0, rest.length >> 1));

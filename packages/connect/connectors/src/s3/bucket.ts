@@ -96,7 +96,7 @@ export class Bucket {
   async list(prefix: string, after?: string): Promise<{ readonly keys: string[]; readonly hasMore: boolean }> {
     const request = { Bucket: this.#name, Prefix: prefix, StartAfter: after, MaxKeys: s3ListKeysMax };
     try {
-      for (let ContinuationToken: string | undefined; ; ) {
+      for (let ContinuationToken: string | undefined; ;) {
         const command = new this.#sdk.ListObjectsV2Command({ ...request, ContinuationToken });
         const response = await this.#request((options) => this.#client.send(command, options));
         const { objects, hasMore, repeatWith } = s3PageOf(response, ContinuationToken);

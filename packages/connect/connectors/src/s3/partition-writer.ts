@@ -124,7 +124,7 @@ export class PartitionWriter {
     for (let span = 64; ; span *= 8) {
       const from = Math.max(offset - span, lowest);
       let found: ReturnType<typeof neighbours> = { before: undefined, after: undefined };
-      for (let after = prefix + padded(from), hasMore = true; hasMore && found.after === undefined; ) {
+      for (let after = prefix + padded(from), hasMore = true; hasMore && found.after === undefined;) {
         const page = await bucket.list(prefix, after);
         const objects = objectsOf(page.keys, prefix).filter(({ startOffset }) => padded(startOffset).length === digits);
         found = neighbours(found.before === undefined ? objects : [found.before, ...objects], offset);

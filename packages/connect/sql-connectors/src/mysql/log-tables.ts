@@ -70,7 +70,7 @@ export class LogTables {
       // In a system-versioned table, only a row that ends at the largest timestamp is current. The others are history.
       rowEnd < 0 || /^(2038-01-19 03:14:07|2106-02-07 06:28:15)\.9+$/.test(String(image?.[rowEnd])) ? image : undefined;
     const rows: LoggedRow[] = [];
-    for (let next = 0; next < images.length; ) {
+    for (let next = 0; next < images.length;) {
       const before = op === 'c' ? undefined : current(images[next++]);
       const after = op === 'd' ? undefined : current(images[next++]);
       rows.push(

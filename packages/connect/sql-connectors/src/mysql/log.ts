@@ -190,7 +190,7 @@ export class MySqlLog implements ChangeLog {
     if (this.#pendingEntries.length === 0)
       this.#pendingEntries = (waits ? await inbox.take() : inbox.takeNow()).reverse();
     const changes: Change[] = [];
-    for (let bytes = 0; changes.length < this.#options.rowsMax && bytes < batchBytesMax; ) {
+    for (let bytes = 0; changes.length < this.#options.rowsMax && bytes < batchBytesMax;) {
       const entry = this.#pendingEntries.pop();
       if (entry === undefined) break;
       switch (entry.kind) {

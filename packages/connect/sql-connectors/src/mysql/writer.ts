@@ -189,7 +189,7 @@ export class MySqlWriter implements Writer {
     const { columns, keyLength } = target;
     if (action === 'update' && columns.length === keyLength) return;
     const rowsMax = action === 'update' ? 1 : Math.min(statementRowsMax, statementParametersMax / columns.length);
-    for (let start = 0; start < rows.length; ) {
+    for (let start = 0; start < rows.length;) {
       let [count, bytes] = [1, bytesOf(rows[start] ?? [])];
       while (count + 1 <= rowsMax && start + count < rows.length) {
         bytes += bytesOf(rows[start + count] ?? []);

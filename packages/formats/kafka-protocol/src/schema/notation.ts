@@ -136,7 +136,7 @@ function childrenOf(lines: readonly Line[], parent: number): readonly Line[] {
 
 function parseFields(lines: readonly Line[]): readonly Field[] {
   const fields: Field[] = [];
-  for (let next = 0; next < lines.length; ) {
+  for (let next = 0; next < lines.length;) {
     const below = childrenOf(lines, next);
     fields.push(parseField((lines[next] as Line).words, parseFields(below)));
     next += 1 + below.length;

@@ -2,7 +2,7 @@
  * A stream is split into frames, for any chunks. FAULT-138, the part in this package: frame sizes and the memory of
  * incomplete frames.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { FrameSplitter, ProtocolError } from '../../src/index.ts';
 
@@ -26,9 +26,9 @@ function codeOf(action: () => unknown): string | undefined {
   }
 }
 
-test('complete frames arrive in order, for any chunks of the stream', () => {
+test('complete frames arrive in order, for any chunks of the stream', async () => {
   const bodies = fc.array(fc.uint8Array({ minLength: 1, maxLength: 300 }), { maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(bodies, fc.array(fc.integer({ min: 1, max: 90 }), { minLength: 1 }), (sent, cuts) => {
       const stream = framed(...sent);
       const splitter = new FrameSplitter();

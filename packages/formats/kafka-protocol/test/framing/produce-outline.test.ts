@@ -1,6 +1,6 @@
 /** The outline of a Produce request is the same request without its records, in whatever pieces it arrives. */
 import type { TopicId } from '@ottla/base';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   ApiKey,
@@ -51,8 +51,8 @@ function outlineOf(frame: Uint8Array, pieces: readonly number[]): Uint8Array | u
 const records = fc.option(fc.uint8Array({ maxLength: 300 }));
 const topic = fc.record({ name: fc.string({ maxLength: 20 }), partitions: fc.array(records, { maxLength: 5 }) });
 
-test.each(versions)('version %i', (version) => {
-  fc.assert(
+test.each(versions)('version %i', async (version) => {
+  await fc.assert(
     fc.property(
       fc.array(topic, { maxLength: 4 }),
       fc.option(fc.string({ maxLength: 9 })),

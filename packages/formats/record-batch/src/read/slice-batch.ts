@@ -20,7 +20,7 @@ export function sliceBatch(bytes: Uint8Array, at: number, ranges: readonly Offse
   const baseOffset = batchBaseOffset(bytes, at);
   const spans = [{ from: at, to: reader.at }];
   let count = 0;
-  for (let index = 0; index < ranges.length && reader.at < reader.endsAt; ) {
+  for (let index = 0; index < ranges.length && reader.at < reader.endsAt;) {
     const from = reader.at;
     const length = reader.length();
     const to = reader.at + length;

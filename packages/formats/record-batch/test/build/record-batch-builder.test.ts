@@ -21,7 +21,7 @@ const record = fc.record({ key: nullable, value: nullable, headers: fc.array(hea
 const records = fc.array(record, { minLength: 1, maxLength: 20 });
 
 describe('a built batch', () => {
-  it.each(codecs)('with %s has the appended records and is valid', (_name, codec) => {
+  it.each(codecs)('with %s has the appended records and is valid', async (_name, codec) => {
     const property = fc.property(records, (appended) => {
       const built = batchOf(appended, { codec });
       const rules = batch.clientBatchRules(crc32c);
@@ -29,7 +29,7 @@ describe('a built batch', () => {
       expect(recordsOf(built)).toEqual(appended.map((each, index) => ({ ...plainBytes(each), offset: index })));
       expect(batch.batchMaxTimestamp(built, 0)).toBe(Math.max(...appended.map((each) => each.timestampMs)));
     });
-    fc.assert(property, { numRuns: 100 });
+    await fc.assert(property, { numRuns: 100 });
   });
 
   it.each(codecs)('with %s does not change if its inputs are overwritten', (_name, codec) => {

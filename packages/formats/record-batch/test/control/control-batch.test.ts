@@ -56,7 +56,7 @@ describe('a control record', () => {
     expect(batch.decodeControlRecord(Uint8Array.of(0, 0, 0, 6), null)).toEqual({ kind: 'other', number: 6 });
   });
 
-  it('of any bytes is read, or refused with a typed error', () => {
+  it('of any bytes is read, or refused with a typed error', async () => {
     const bytes = fc.option(fc.uint8Array({ maxLength: 24 }), { nil: null });
     const property = fc.property(bytes, bytes, fc.nat(3), (key, value, kind) => {
       if (key !== null && key.length > 3) key.set([0, 0, 0, kind]);
@@ -66,6 +66,6 @@ describe('a control record', () => {
         expect(thrown).toBeInstanceOf(batch.RecordBatchError);
       }
     });
-    fc.assert(property, { numRuns: 500 });
+    await fc.assert(property, { numRuns: 500 });
   });
 });

@@ -5,7 +5,7 @@ import { readUtf8, utf8Bytes, writeUtf8 } from '../../src/encoding/utf8.ts';
 import { varintBytes, writeVarint } from '../../src/encoding/varint.ts';
 import { VarintReader } from '../../src/read/varint-reader.ts';
 
-it('every safe integer is written as a zigzag varint and read back', () => {
+it('every safe integer is written as a zigzag varint and read back', async () => {
   const edges = [
     0,
     -1,
@@ -35,10 +35,10 @@ it('every safe integer is written as a zigzag varint and read back', () => {
     expect([...bytes.subarray(1, endsAt)]).toEqual(referenceVarint(number));
     expect(new VarintReader(bytes, 1, endsAt).varlong()).toBe(number === 0 ? 0 : number);
   });
-  fc.assert(property, { numRuns: 1000 });
+  await fc.assert(property, { numRuns: 1000 });
 });
 
-it('texts are encoded as the platform encodes them', () => {
+it('texts are encoded as the platform encodes them', async () => {
   const property = fc.property(fc.string({ unit: 'binary', maxLength: 30 }), (text) => {
     const reference = new TextEncoder().encode(text);
     const bytes = new Uint8Array(reference.length);
@@ -47,7 +47,7 @@ it('texts are encoded as the platform encodes them', () => {
     expect(bytes).toEqual(reference);
     expect(readUtf8(bytes, 0, bytes.length)).toBe(new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes));
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });
 
 it('unpaired surrogates become the replacement character', () => {
@@ -56,13 +56,13 @@ it('unpaired surrogates become the replacement character', () => {
   expect(readUtf8(bytes, 0, 5)).toBe('a\ufffdb');
 });
 
-it('invalid UTF-8 is decoded with replacement characters, and the rest unchanged', () => {
+it('invalid UTF-8 is decoded with replacement characters, and the rest unchanged', async () => {
   const property = fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
     const text = readUtf8(bytes, 0, bytes.length);
     const valid = Buffer.from(new TextDecoder().decode(bytes)).equals(Buffer.from(bytes));
     expect(text.includes('\ufffd')).toBe(!valid);
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });
 
 /** The same with big integers. */

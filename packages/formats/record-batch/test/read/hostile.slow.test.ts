@@ -83,7 +83,7 @@ describe('the records of a batch', () => {
 
   it.each(Object.entries(CodecId))(
     'with %s and random damage are read or refused with a typed error',
-    (_name, codec) => {
+    async (_name, codec) => {
       const whole = batchOf(records, { codec });
       const edits = fc.array(fc.tuple(fc.nat(whole.length - 1), fc.integer({ min: 0, max: 255 })), {
         minLength: 1,
@@ -94,16 +94,16 @@ describe('the records of a batch', () => {
         for (const [at, value] of changes) damaged[at] = value;
         outcomeOf(damaged);
       });
-      fc.assert(property, { numRuns: 400 });
+      await fc.assert(property, { numRuns: 400 });
     },
   );
 
-  it('of random bytes are read or refused with a typed error, also if more bytes follow', () => {
+  it('of random bytes are read or refused with a typed error, also if more bytes follow', async () => {
     const property = fc.property(fc.uint8Array({ maxLength: 80 }), fc.nat(8), (bytes, count) => {
       const whole = new Uint8Array([...batchWith([...bytes], count), ...Array.from({ length: 40 }, () => 2)]);
       outcomeOf(whole);
     });
-    fc.assert(property, { numRuns: 1000 });
+    await fc.assert(property, { numRuns: 1000 });
   });
 
   it('of an incomplete batch are refused', () => {

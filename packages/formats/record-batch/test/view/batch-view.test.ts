@@ -105,7 +105,7 @@ describe('the iteration over batches', () => {
 });
 
 describe('integers in network byte order', () => {
-  it('are those of a DataView', () => {
+  it('are those of a DataView', async () => {
     const property = fc.property(fc.uint8Array({ minLength: 12, maxLength: 12 }), fc.nat(4), (bytes, at) => {
       const view = new DataView(bytes.buffer, bytes.byteOffset);
       expect(readInt8(bytes, at)).toBe(view.getInt8(at));
@@ -116,17 +116,17 @@ describe('integers in network byte order', () => {
       expect(Number.isSafeInteger(readInt64(bytes, at))).toBe(BigInt.asIntN(64, exact) === exact && isSafe(exact));
       if (isSafe(exact)) expect(readInt64(bytes, at)).toBe(Number(exact));
     });
-    fc.assert(property, { numRuns: 500 });
+    await fc.assert(property, { numRuns: 500 });
   });
 
-  it('can have every safe value', () => {
+  it('can have every safe value', async () => {
     const bytes = new Uint8Array(8);
     const property = fc.property(fc.maxSafeInteger(), (value) => {
       writeInt64(bytes, 0, value);
       expect(new DataView(bytes.buffer).getBigInt64(0)).toBe(BigInt(value));
       expect(readInt64(bytes, 0)).toBe(value);
     });
-    fc.assert(property, { numRuns: 500 });
+    await fc.assert(property, { numRuns: 500 });
   });
 });
 

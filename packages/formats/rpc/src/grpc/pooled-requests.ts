@@ -71,7 +71,7 @@ export class PooledDecoder {
   /** The messages that these bytes complete. Like the library's decoder, it throws if a message is too large. */
   write(bytes: Buffer): Buffer[] {
     const messages: Buffer[] = [];
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const piece = bytes.subarray(at, at + (this.#messageBytes ?? headerBytes) - this.#bytes);
       this.#pieces.push(piece);
       this.#bytes += piece.length;

@@ -23,7 +23,7 @@ export class ResponseDecoder {
   /** The messages that this chunk completes. Like the library's decoder, it throws if a message is too large. */
   write(chunk: Buffer): Buffer[] {
     const messages: Buffer[] = [];
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       const copiedBytes = chunk.copy(this.#target, this.#filledBytes, at);
       at += copiedBytes;
       this.#filledBytes += copiedBytes;

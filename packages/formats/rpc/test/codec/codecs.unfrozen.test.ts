@@ -97,8 +97,8 @@ describe.each(messages.map((type) => [type.name, type] as const))('%s', (name, t
   const codec = codecs[name]!;
   const runs = { numRuns: 25 };
 
-  it('is decoded as it was encoded', () => {
-    fc.assert(
+  it('is decoded as it was encoded', async () => {
+    await fc.assert(
       fc.property(arbitraryOf(type), (message) => {
         expect(codec.decode(codec.encode(message))).toEqual(message);
       }),
@@ -106,8 +106,8 @@ describe.each(messages.map((type) => [type.name, type] as const))('%s', (name, t
     );
   });
 
-  it('is the same in parts', () => {
-    fc.assert(
+  it('is the same in parts', async () => {
+    await fc.assert(
       fc.property(arbitraryOf(type, longBytes), (message) => {
         const whole = codec.encode(message);
         expect(Buffer.concat(codec.encodeInParts?.(message) ?? [whole]).equals(whole)).toBe(true);
@@ -116,8 +116,8 @@ describe.each(messages.map((type) => [type.name, type] as const))('%s', (name, t
     );
   });
 
-  it('is decoded by protobufjs', () => {
-    fc.assert(
+  it('is decoded by protobufjs', async () => {
+    await fc.assert(
       fc.property(arbitraryOf(type), (message) => {
         const theirs = type.encode(type.fromObject(flat(type, message))).finish();
         expect(asRead(type, codec.encode(message))).toBe(asRead(type, theirs));
@@ -126,8 +126,8 @@ describe.each(messages.map((type) => [type.name, type] as const))('%s', (name, t
     );
   });
 
-  it('is decoded from the bytes of protobufjs', () => {
-    fc.assert(
+  it('is decoded from the bytes of protobufjs', async () => {
+    await fc.assert(
       fc.property(arbitraryOf(type), (message) => {
         const written = type.encode(type.fromObject(flat(type, message))).finish();
         expect(codec.decode(written)).toEqual(message);
@@ -136,14 +136,14 @@ describe.each(messages.map((type) => [type.name, type] as const))('%s', (name, t
     );
   });
 
-  it('is decoded from any bytes, or refused with a typed error', () => {
+  it('is decoded from any bytes, or refused with a typed error', async () => {
     const damaged = fc.tuple(arbitraryOf(type), fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 5 }), fc.nat());
     const bytes = damaged.map(([message, changes, cut]) => {
       const encoded = Uint8Array.from(codec.encode(message));
       for (const [at, value] of changes) if (encoded.length > 0) encoded[at % encoded.length] = value;
       return cut % 3 === 0 ? encoded.subarray(0, cut % (encoded.length + 1)) : encoded;
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(bytes, fc.uint8Array({ maxLength: 100 })), (some) => {
         try {
           codec.decode(some);

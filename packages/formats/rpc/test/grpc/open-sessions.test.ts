@@ -27,7 +27,7 @@ test('a session that is destroyed during refused headers does not crash the proc
   for (let round = 0; round < rounds; round += 1) {
     const client = await open(server.http2);
     client.write(preface);
-    for (let bytes = 0; bytes < serverPrefaceBytes; ) bytes += ((await once(client, 'data')) as [Buffer])[0].length;
+    for (let bytes = 0; bytes < serverPrefaceBytes;) bytes += ((await once(client, 'data')) as [Buffer])[0].length;
     // All bytes that arrive while the server is busy are handled in one turn: invalid headers, the request that ends the
     // session, and the garbage collection.
     await responded(busy, 'wait', server.gone);

@@ -72,7 +72,7 @@ async function pausedCall(): Promise<PausedCall> {
 
 /** Resolves when the client sends nothing but pings. A window that the server has renewed is used within three of their round trips. */
 async function untilQuiet(session: ClientHttp2Session): Promise<void> {
-  for (let before = -Infinity; session.socket.bytesWritten - before > 1_000; ) {
+  for (let before = -Infinity; session.socket.bytesWritten - before > 1_000;) {
     before = session.socket.bytesWritten;
     for (let count = 0; count < 3; count += 1) await new Promise((responded) => session.ping(responded));
   }

@@ -123,12 +123,12 @@ function pooledCall(): { readonly decoder: { write(bytes: Buffer): Buffer[] } } 
   return call;
 }
 
-it('messages do not depend on the chunks of their bytes', () => {
+it('messages do not depend on the chunks of their bytes', async () => {
   const lengths = fc.array(fc.oneof(fc.nat(20), fc.nat(20_000)), { maxLength: 12 });
   const cuts = fc.array(fc.oneof(fc.integer({ min: 1, max: 8 }), fc.integer({ min: 1, max: 16_384 })), {
     minLength: 1,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(lengths, cuts, (messageLengths, pieceLengths) => {
       const frames = messageLengths.map((length, index) => frameOf(new Uint8Array(length).fill(index)));
       const all = Buffer.concat(frames);

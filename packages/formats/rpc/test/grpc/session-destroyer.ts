@@ -28,7 +28,7 @@ const control = createServer((socket) => {
   socket.on('data', (bytes) => {
     const waits = bytes.toString() === 'wait';
     if (waits) socket.write('taken');
-    if (waits) for (const end = clock.monotonicMs() + busyMs; clock.monotonicMs() < end; );
+    if (waits) for (const end = clock.monotonicMs() + busyMs; clock.monotonicMs() < end;);
     else for (const type of ['minor', 'minor', undefined] as const) collect(type && { type });
     if (!waits) socket.write('taken');
   });

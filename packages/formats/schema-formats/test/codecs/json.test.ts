@@ -1,5 +1,5 @@
 import { Ajv2020 } from 'ajv/dist/2020.js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { loadCodecs, parseSchema } from '../../src/index.ts';
 import { codecsOf, framed, hex } from './codec-of.ts';
@@ -39,7 +39,7 @@ test('verdicts equal those of Ajv', async () => {
       fc.dictionary(fc.constantFrom('a', 'b', 'bb', 'c'), tie('value'), { maxKeys: 3 }),
     ),
   }));
-  const texts = fc.sample(value, { numRuns: 200 }).map((one) => JSON.stringify(one));
+  const texts = (await fc.sample(value, { numRuns: 200 })).map((one) => JSON.stringify(one));
   const ajv = new Ajv2020({ strict: false, meta: false, validateSchema: false });
 
   for (const schema of schemas) {
@@ -154,9 +154,9 @@ test('generated patterns with lookaround and backreferences have the verdicts of
         .map((parts) => parts.join('')),
     ),
   }));
-  const texts = fc.sample(fc.string({ unit: fc.constantFrom('a', 'b', ' '), maxLength: 5 }), { numRuns: 30 });
+  const texts = await fc.sample(fc.string({ unit: fc.constantFrom('a', 'b', ' '), maxLength: 5 }), { numRuns: 30 });
 
-  for (const [first, second] of fc.sample(fc.tuple(sequence, sequence), { numRuns: 500 })) {
+  for (const [first, second] of await fc.sample(fc.tuple(sequence, sequence), { numRuns: 500 })) {
     const pattern = `(?=)(${first})${second}()$`;
     const codecs = await codecsOf('JSON', { pattern });
 

@@ -57,7 +57,7 @@ export function unmarkedJson(value: unknown): unknown {
 
 /** Whether 16 digits or points follow each other. It reads few characters, because any other character rules out 16 positions. */
 export function hasLongNumber(text: string): boolean {
-  for (let start = 0, at = 15; at < text.length; ) {
+  for (let start = 0, at = 15; at < text.length;) {
     const code = text.charCodeAt(at);
     if (code > 57 || (code < 48 && code !== 46)) {
       start = at + 1;

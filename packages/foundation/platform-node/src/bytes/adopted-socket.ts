@@ -34,7 +34,8 @@ export function adoptSocket(accepted: net.Socket): AdoptedSocket | undefined {
   const handle = internals._handle;
   if (handle === null || typeof handle.useUserBuffer !== 'function') return undefined;
   internals._handle = null;
-  const options = { handle, allowHalfOpen: true, readable: true, writable: true };
+  // Node's types know only the handles of bound sockets.
+  const options = { handle: handle as unknown as net.BoundSocket, allowHalfOpen: true, readable: true, writable: true };
   return readingInPlace((reads) => new net.Socket({ ...options, ...reads }));
 }
 

@@ -174,7 +174,7 @@ function readBlocks(view: Buffer, start: number, flags: number, isLikeKafka: boo
   const checksumBytes = (flags & flag.blockChecksum) === 0 ? 0 : 4;
   const trailerBytes = (flags & flag.contentChecksum) === 0 ? 0 : 4;
   const blocks: Lz4Block[] = [];
-  for (let at = start; at + 4 <= view.length; ) {
+  for (let at = start; at + 4 <= view.length;) {
     const field = view.readUInt32LE(at);
     at += 4;
     // Kafka takes an empty stored block for the end of the frame.
@@ -197,7 +197,7 @@ function blockOutput(view: Buffer, block: Lz4Block): number {
   if (block.stored) return block.bytes;
   const endsAt = block.at + block.bytes;
   let output = 0;
-  for (let at = block.at; at < endsAt; ) {
+  for (let at = block.at; at < endsAt;) {
     const token = view[at++] ?? 0;
     let literals = token >> 4;
     for (let byte = literals === 15 ? 255 : 0; byte === 255 && at < endsAt; literals += byte) byte = view[at++] ?? 0;

@@ -76,7 +76,7 @@ function hasKnownVersion(header: Uint8Array): boolean {
 function streamBlocks(bytes: Uint8Array): Block[] {
   const view = asBuffer(bytes);
   const blocks: Block[] = [];
-  for (let at = streamHeaderBytes; at < bytes.length; ) at = readBlock(bytes, view, at, blocks);
+  for (let at = streamHeaderBytes; at < bytes.length;) at = readBlock(bytes, view, at, blocks);
   return blocks;
 }
 
@@ -84,7 +84,7 @@ function streamBlocks(bytes: Uint8Array): Block[] {
 function javaBlocks(bytes: Uint8Array): Block[] {
   const view = asBuffer(bytes);
   const blocks: Block[] = [];
-  for (let at = 0; bytes.length - at >= 4; ) {
+  for (let at = 0; bytes.length - at >= 4;) {
     const rest = bytes.subarray(at);
     if (!isStream(rest)) at = readBlock(bytes, view, at, blocks);
     else if (at === 0 || hasKnownVersion(rest)) at += streamHeaderBytes;

@@ -129,7 +129,7 @@ function windowSize(byte: number): number {
 
 /** Adds the blocks that can be decoded, including the start of a cut stored one. Returns their end, or Infinity if they are cut. */
 function readBlocks(view: Buffer, start: number, blockBytesMax: number, blocks: ZstdBlock[]): number {
-  for (let at = start; at + 3 <= view.length; ) {
+  for (let at = start; at + 3 <= view.length;) {
     const header = view.readUIntLE(at, 3);
     const kind = (header >> 1) & 3;
     const size = header >> 3;

@@ -3,7 +3,7 @@
  * the event loop is measured continuously, from the first scrape on.
  */
 import { readdirSync } from 'node:fs';
-import { type IntervalHistogram, monitorEventLoopDelay, performance } from 'node:perf_hooks';
+import { type ELDHistogram, monitorEventLoopDelay, performance } from 'node:perf_hooks';
 import type { Gauge, Metrics } from '@ottla/base';
 import { eventLoopSampleMs } from '../limits.ts';
 import { droppedLogLines } from '../logs/line-writer.ts';
@@ -14,7 +14,7 @@ export class ProcessMetrics {
   readonly #delayMax: Gauge;
   readonly #delayP99: Gauge;
   readonly #busy: Gauge;
-  #delays: IntervalHistogram | undefined;
+  #delays: ELDHistogram | undefined;
   #utilization = performance.eventLoopUtilization();
 
   constructor(metrics: Metrics) {

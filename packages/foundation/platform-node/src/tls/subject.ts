@@ -94,7 +94,7 @@ function dotted(bytes: Buffer): string {
 
 function elementsOf(bytes: Buffer): Element[] {
   const elements: Element[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const element = first(bytes.subarray(at));
     elements.push(element);
     at += element.whole.length;

@@ -10,7 +10,7 @@ it('has the check value of the algorithm', () => {
   expect(nodeCrc32c(new Uint8Array(0))).toBe(0);
 });
 
-it('equals the table implementation for any bytes, at any position of a larger array, in one or two parts', () => {
+it('equals the table implementation for any bytes, at any position of a larger array, in one or two parts', async () => {
   const property = fc.property(fc.uint8Array({ maxLength: 300 }), fc.nat(300), fc.nat(300), (bytes, from, cut) => {
     const part = bytes.subarray(Math.min(from, bytes.length));
     const middle = Math.min(cut, part.length);
@@ -18,7 +18,7 @@ it('equals the table implementation for any bytes, at any position of a larger a
     expect(nodeCrc32c(part.subarray(middle), nodeCrc32c(part.subarray(0, middle)))).toBe(tableCrc32c(part));
     expect(tableCrc32c(part.subarray(middle), tableCrc32c(part.subarray(0, middle)))).toBe(nodeCrc32c(part));
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });
 
 it('folded input has the same checksum at every length, also across pieces and after longer input', () => {

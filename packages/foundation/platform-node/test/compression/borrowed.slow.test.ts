@@ -151,7 +151,7 @@ function borrowed(codec: Codec, bytes: Uint8Array, outputBytesMax: number): Buff
 /** Noise, and repetitions at all distances, also those that overlap themselves. */
 function sample(chance: SeededRandomness, size: number): Buffer {
   const bytes = Buffer.alloc(size);
-  for (let at = 0; at < size; ) {
+  for (let at = 0; at < size;) {
     const end = Math.min(size, at + 1 + chance.below(chance.pick([8, 70, 400])));
     const distance = 1 + chance.below(Math.min(Math.max(at, 1), chance.pick([9, 3000, 70_000])));
     const isNoise = at === 0 || chance.chance(0.3);

@@ -15,7 +15,7 @@ const runs = { numRuns: 60 };
 /** Declares the contract tests for the implementation that `create` returns. */
 export function compressionContract(create: () => Compression): void {
   describe('the contract of the compression port', () => {
-    it.each(codecs)('%s decompresses to the original data', (_name, codec) => {
+    it.each(codecs)('%s decompresses to the original data', async (_name, codec) => {
       const port = create();
       const property = fc.property(
         fc.uint8Array({ maxLength: 4096 }),
@@ -25,7 +25,7 @@ export function compressionContract(create: () => Compression): void {
           expect(sameBytes(port.decompress(codec, port.compress(codec, original), roomy), original)).toBe(true);
         },
       );
-      fc.assert(property, runs);
+      await fc.assert(property, runs);
     });
 
     it.each(codecs)('%s reads from the middle of a larger array', (_name, codec) => {
@@ -69,7 +69,7 @@ export function compressionContract(create: () => Compression): void {
       expect(codeOf(() => port.decompress(codec, large, strict))).toBe('tooLarge');
     });
 
-    it.each(compressing)('%s reports damaged data as corrupt and never throws anything else', (_name, codec) => {
+    it.each(compressing)('%s reports damaged data as corrupt and never throws anything else', async (_name, codec) => {
       const port = create();
       const whole = port.compress(codec, repeat(Uint8Array.of(1, 2, 3, 4, 5, 6, 7), 3000));
       const property = fc.property(fc.nat(whole.length - 1), fc.integer({ min: 1, max: 255 }), (at, flip) => {
@@ -78,7 +78,7 @@ export function compressionContract(create: () => Compression): void {
         const code = codeOf(() => port.decompress(codec, damaged, roomy));
         expect(['none', 'corrupt', 'tooLarge']).toContain(code);
       });
-      fc.assert(property, { numRuns: 200 });
+      await fc.assert(property, { numRuns: 200 });
     });
 
     it.each(compressing)('%s reports truncated data as corrupt', (_name, codec) => {

@@ -28,7 +28,7 @@ function compile(source: URL): void {
     packages: 'external',
     platform: 'node',
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     logLevel: 'error',
     write: false,
   });

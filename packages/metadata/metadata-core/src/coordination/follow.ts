@@ -46,7 +46,7 @@ export function replayFollowing(
   let next = image;
   // Only the coordination state of each revision is needed here. An image for each revision would be large.
   let state = image.coordination;
-  for (let at = 0; at < records.length; ) {
+  for (let at = 0; at < records.length;) {
     const end = endOfGroup(records, at);
     const group = records.slice(at, end);
     const before = state;

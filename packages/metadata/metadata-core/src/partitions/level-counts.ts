@@ -28,7 +28,7 @@ export interface Levelling<Partition> {
  */
 export function levelCounts<Partition>({ ranked, count, link, apply }: Levelling<Partition>): boolean {
   const blocked = new Set<BrokerId>();
-  for (let hasShifted = false; ; ) {
+  for (let hasShifted = false; ;) {
     const brokers = ranked();
     const from = brokers.findLast((id) => !blocked.has(id));
     const [lowest] = brokers;

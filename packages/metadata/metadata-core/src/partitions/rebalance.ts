@@ -70,7 +70,7 @@ function topicScope(layout: TopicLayout, wider: readonly Scope[]): Scope {
 }
 
 function untilStable(scopes: readonly Scope[], change: (scope: Scope) => boolean): void {
-  for (let hasChanged = true; hasChanged; ) hasChanged = scopes.map(change).includes(true);
+  for (let hasChanged = true; hasChanged;) hasChanged = scopes.map(change).includes(true);
 }
 
 /** Evens out the replicas or leaders of one scope, and returns whether any moved. The wider scopes break ties, which saves later moves. */

@@ -97,7 +97,7 @@ export function subjectOf(registry: RegistryState, name: string): Subject {
 /** One version of a subject, found by a binary search. */
 export function versionOf({ versions }: Subject, version: number): SubjectVersion | undefined {
   let low = 0;
-  for (let high = versions.length; low < high; ) {
+  for (let high = versions.length; low < high;) {
     const middle = (low + high) >>> 1;
     if ((versions[middle]?.version ?? 0) < version) low = middle + 1;
     else high = middle;

@@ -1,6 +1,6 @@
 /** FAULT-150 and FAULT-151: authorization by ACLs gives the same result as a linear search through all ACLs. */
 import { ErrorCode } from '@ottla/base';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   type Acl,
@@ -69,9 +69,9 @@ function modelAllows(acls: readonly Acl[], requested: AclQuestion): boolean {
   return matching.some((one) => one.permission === AclPermission.allow && allowing.includes(one.operation));
 }
 
-test('FAULT-150: changes of ACLs do not affect the other ones', () => {
+test('FAULT-150: changes of ACLs do not affect the other ones', async () => {
   const change = fc.record({ acl, present: fc.boolean() });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(change, question), { maxLength: 100, size: 'max' }), (steps) => {
       let image = withSessions(0);
       const model = new Map<string, Acl>();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { OrderedMap } from '../../src/index.ts';
 
@@ -21,8 +21,8 @@ function apply(
 const inOrder = (model: ReadonlyMap<string, number>): [string, number][] =>
   [...model].sort(([a], [b]) => (a < b ? -1 : 1));
 
-test('it behaves like a Map with sorted keys, and earlier versions do not change', () => {
-  fc.assert(
+test('it behaves like a Map with sorted keys, and earlier versions do not change', async () => {
+  await fc.assert(
     fc.property(fc.array(change, { maxLength: 900, size: 'max' }), key, (changes, from) => {
       const model = new Map<string, number>();
       let map = OrderedMap.empty<number>();
@@ -43,8 +43,8 @@ test('it behaves like a Map with sorted keys, and earlier versions do not change
   );
 });
 
-test('the changes between two maps equal those of a simple comparison, in order', () => {
-  fc.assert(
+test('the changes between two maps equal those of a simple comparison, in order', async () => {
+  await fc.assert(
     fc.property(
       fc.array(change, { maxLength: 600, size: 'max' }),
       fc.array(change, { maxLength: 300, size: 'max' }),

@@ -1,12 +1,12 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { PersistentMap } from '../../src/index.ts';
 
 const key = fc.oneof(fc.nat({ max: 20 }), fc.constantFrom('a', 'b', '__proto__', '0', 'constructor'));
 const change = fc.record({ key, value: fc.option(fc.nat({ max: 3 })) });
 
-test('it behaves like a Map, and earlier versions do not change', () => {
-  fc.assert(
+test('it behaves like a Map, and earlier versions do not change', async () => {
+  await fc.assert(
     fc.property(fc.array(change, { maxLength: 60 }), (changes) => {
       const model = new Map<string | number, number>();
       let map = PersistentMap.empty<string | number, number>();
@@ -26,8 +26,8 @@ test('it behaves like a Map, and earlier versions do not change', () => {
   );
 });
 
-test('maps with equal keys iterate in the same order, for any history', () => {
-  fc.assert(
+test('maps with equal keys iterate in the same order, for any history', async () => {
+  await fc.assert(
     fc.property(fc.uniqueArray(fc.string({ maxLength: 3 }), { maxLength: 80 }), (keys) => {
       const build = (order: string[]) =>
         order.reduce((map, next) => map.set(next, 1), PersistentMap.empty<string, number>());

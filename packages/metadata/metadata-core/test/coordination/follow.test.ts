@@ -2,7 +2,7 @@
  * FAULT-31, the part in this package: watches of keys get every change once and in order, and all changes of a revision
  * together.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   type CoordinationRecord,
@@ -32,8 +32,8 @@ const put = (path: string, session?: number): Transact => ({
 /** A new generation skips revisions, so it is not part of this test. */
 const followed = coordinationCommand.filter(({ kind }) => kind !== 'beginGeneration');
 
-test('FAULT-31: the changes of all revisions, applied in order, lead from the first state to the last', () => {
-  fc.assert(
+test('FAULT-31: the changes of all revisions, applied in order, lead from the first state to the last', async () => {
+  await fc.assert(
     fc.property(fc.array(followed, { maxLength: 60, size: 'max' }), (commands) => {
       const start = withSessions(3);
       let image = start;
@@ -144,8 +144,8 @@ test.each([
   },
 );
 
-test('FAULT-31: the change of a revision with one key is the difference of the states before and after it', () => {
-  fc.assert(
+test('FAULT-31: the change of a revision with one key is the difference of the states before and after it', async () => {
+  await fc.assert(
     fc.property(fc.array(coordinationCommand, { maxLength: 60, size: 'max' }), (commands) => {
       let image = withSessions(3);
       for (const command of commands) {

@@ -2,7 +2,7 @@
  * Compares elections and locks with simple queues: at most one holder, in the order of the queue, with increasing
  * fencing tokens.
  */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   candidatesOf,
@@ -51,8 +51,8 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 /** The sessions in each queue, in order. */
 type Model = Map<ElectionId, SessionId[]>;
 
-test('the holder is the first in the queue, and each new holder has a larger token than all earlier ones', () => {
-  fc.assert(
+test('the holder is the first in the queue, and each new holder has a larger token than all earlier ones', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
       const model: Model = new Map(ids.map((id) => [id, []]));
       const holders = new Map<ElectionId, { session: SessionId; token: Revision } | undefined>();

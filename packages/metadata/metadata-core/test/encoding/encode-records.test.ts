@@ -1,5 +1,5 @@
 import type { TopicId } from '@ottla/base';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   decodeRecord,
@@ -37,8 +37,8 @@ test('truncated records are refused as damaged', () => {
     expect(() => decodeRecords(bytes.subarray(0, length))).toThrow(RecordFormatError);
 });
 
-test('random bytes are decoded, or refused with a RecordFormatError', () => {
-  fc.assert(
+test('random bytes are decoded, or refused with a RecordFormatError', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
       try {
         decodeRecords(Uint8Array.of(1, ...bytes));

@@ -1,5 +1,5 @@
 /** Compares the keys with a simple map: transactions and ended sessions have the same effect on both. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   type KeyCondition,
@@ -45,8 +45,8 @@ const command: fc.Arbitrary<MetadataCommand> = fc.oneof(
   },
 );
 
-test('a transaction has the same effect as on a map', () => {
-  fc.assert(
+test('a transaction has the same effect as on a map', async () => {
+  await fc.assert(
     fc.property(fc.array(command, { maxLength: 40, size: 'max' }), (commands) => {
       let image = withSessions(4);
       let model: Model = new Map();
@@ -61,8 +61,8 @@ test('a transaction has the same effect as on a map', () => {
   );
 });
 
-test('pages of a list are the whole list, with all keys of the prefix', () => {
-  fc.assert(
+test('pages of a list are the whole list, with all keys of the prefix', async () => {
+  await fc.assert(
     fc.property(
       fc.uniqueArray(goodPath, { minLength: 1 }),
       fc.constantFrom('', '/', '/a', '/a/', '/ü', '/zz'),
@@ -80,7 +80,7 @@ test('pages of a list are the whole list, with all keys of the prefix', () => {
         const { image } = run(withSessions(0), { kind: 'transact', conditions: [], operations, otherwise: [] });
 
         const found: string[] = [];
-        for (let more = true; more && found.length <= paths.length; ) {
+        for (let more = true; more && found.length <= paths.length;) {
           const part = listKeys(image, { prefix, after: found.at(-1), limit });
           found.push(...part.keys.map((key) => key.path));
           more = part.more;

@@ -1,6 +1,6 @@
 /** The leaders of a lost broker or rack are spread over the others, as far as the replicas allow. */
 import type { BrokerId, PartitionIndex } from '@ottla/base';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decodeRecords, encodeRecords, levelOf, type MetadataImage, type NewTopic } from '../../src/index.ts';
 import { electionsPerBalanceMax } from '../../src/limits.ts';
@@ -62,7 +62,7 @@ test.each(['adjacent', 'spread'] as const)('the leaders of a lost rack are sprea
   expect(most(balanced(image).image)).toBeLessThanOrEqual(1.15 * 40);
 });
 
-test('the busiest broker is within 10 % of an even share, or no choice of leaders is better', () => {
+test('the busiest broker is within 10 % of an even share, or no choice of leaders is better', async () => {
   const shapes = fc.record({
     racks: fc.array(fc.constantFrom('a', 'b', 'c', 'd', undefined), { minLength: 4, maxLength: 9 }),
     topics: fc.oneof(
@@ -98,7 +98,7 @@ test('the busiest broker is within 10 % of an even share, or no choice of leader
     expect(most(after.image)).toBeLessThanOrEqual(Math.max(allowed, optimum(candidates)));
   });
 
-  fc.assert(property, { numRuns: 100 });
+  await fc.assert(property, { numRuns: 100 });
 });
 
 test('FAULT-315: brokers that are out of service are no spare capacity, and an empty one blocks nothing', () => {

@@ -43,7 +43,7 @@ export function lose(before: MetadataImage, lost: readonly number[], failure: Fa
   for (const id of lost as BrokerId[]) {
     if (failure === 'silence') silent.push(id);
     else image = withBrokerState(image, id, { fenced: failure === 'crash', shuttingDown: failure === 'clean stop' });
-    for (let changed = 1; changed > 0; ) {
+    for (let changed = 1; changed > 0;) {
       const result = run(image, { kind: 'continueElections', leaving: silent }, using);
       image = result.image;
       changed = result.reply.changed;

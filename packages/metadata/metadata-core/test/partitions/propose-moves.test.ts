@@ -1,6 +1,6 @@
 import type { BrokerId, PartitionIndex } from '@ottla/base';
 import { ErrorCode } from '@ottla/base';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type MetadataImage, type MoveAim, type ProposedMove, proposeMoves, replay } from '../../src/index.ts';
 import { clusterOf, createTopics, newTopic, run } from '../cluster-of-tests.ts';
@@ -85,10 +85,10 @@ test('a new empty broker gets its share of replicas and of preferred leaders', (
   expect(moves.length).toBeLessThanOrEqual(10);
 });
 
-test('a rebalance that is repeated ends with evenly distributed replicas and leaders, and nothing to move', () => {
+test('a rebalance that is repeated ends with evenly distributed replicas and leaders, and nothing to move', async () => {
   const list = fc.uniqueArray(fc.integer({ min: 1, max: 5 }), { minLength: 1, maxLength: 3 });
   const rack = fc.constantFrom(undefined, 'a', 'b');
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(list, { minLength: 1, maxLength: 40 }),
       fc.array(rack, { minLength: 5, maxLength: 5 }),

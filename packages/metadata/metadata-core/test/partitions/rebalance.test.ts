@@ -1,5 +1,5 @@
 import type { BrokerId, PartitionIndex } from '@ottla/base';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { proposeMoves } from '../../src/index.ts';
 import { clusterOf, createTopics, newTopic, run } from '../cluster-of-tests.ts';
@@ -73,8 +73,8 @@ test('topics with one replica do not all go to the new broker, which would have 
   expect(counts(4, leadersOf(after.flat()))).toEqual([12, 12, 12, 12]);
 });
 
-test('without racks, brokers differ by at most one replica and one leader, in each topic and in total', () => {
-  fc.assert(
+test('without racks, brokers differ by at most one replica and one leader, in each topic and in total', async () => {
+  await fc.assert(
     fc.property(clusters, ({ racks: { length: brokers }, topics }) => {
       const after = rebalanced(withoutRacks(brokers), topics);
 
@@ -90,8 +90,8 @@ test('without racks, brokers differ by at most one replica and one leader, in ea
   );
 });
 
-test('each partition keeps its number of replicas and of racks, and a second plan is empty', () => {
-  fc.assert(
+test('each partition keeps its number of replicas and of racks, and a second plan is empty', async () => {
+  await fc.assert(
     fc.property(clusters, ({ racks, topics }) => {
       const racksOf = (list: readonly number[]): number => new Set(list.map((id) => racks[id - 1] ?? id)).size;
 

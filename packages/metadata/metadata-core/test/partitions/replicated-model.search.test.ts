@@ -3,7 +3,7 @@
  * record. FAULT-44, FAULT-46, FAULT-48, FAULT-54.
  */
 import type { BrokerId } from '@ottla/base';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { awaitsMoveEnd, type PartitionState } from '../../src/index.ts';
 import { ReplicatedModel } from './replicated-model.ts';
@@ -94,8 +94,8 @@ test.each([
   { minInsyncReplicas: 2, flushPolicy: 'os' },
 ] as const)(
   'the leader has all committed records, with $minInsyncReplicas in sync, flush.policy=$flushPolicy',
-  (options) => {
-    fc.assert(
+  async (options) => {
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 10, maxLength: 120 }), (steps) => {
         const model = new ReplicatedModel(options);
         for (const [name, take] of steps) {

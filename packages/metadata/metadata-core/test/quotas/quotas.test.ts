@@ -1,6 +1,6 @@
 /** Client quotas: validation, and the order of precedence. */
 import { ErrorCode } from '@ottla/base';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   type AlterQuotas,
@@ -137,9 +137,9 @@ test('filters match exactly the entities that satisfy all conditions', () => {
   expect(found('client-id', 'nobody', false)).toBe(0);
 });
 
-test('names of object properties are valid names (FAULT-159)', () => {
+test('names of object properties are valid names (FAULT-159)', async () => {
   const names = ['__proto__', 'constructor', 'toString', 'hasOwnProperty', '["a",0]', '"'];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...names), fc.constantFrom(...names), (one, other) => {
       const { image } = run(emptyImage, alter([user(one), client(other)]));
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   type AddVersion,
@@ -128,8 +128,8 @@ const steps = fc.array(
   { minLength: 20, maxLength: 50 },
 );
 
-test('registrations, references and deletions agree with a model, also after a snapshot', () => {
-  fc.assert(
+test('registrations, references and deletions agree with a model, also after a snapshot', async () => {
+  await fc.assert(
     fc.property(steps, (all) => {
       const [registry, model] = [new Registry(), new Model()];
       for (const { kind, subject, number, target: index, permanent } of all) {

@@ -3,7 +3,7 @@
  * clock is read here. FAULT-30: a snapshot contains every open session.
  */
 import { ErrorCode } from '@ottla/base';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   type CoordinationState,
@@ -31,8 +31,8 @@ function others(state: CoordinationState, gone: ReadonlySet<SessionId>): Held {
   return { keys: keys.map((key) => key.path), candidacies: candidates.map(([at]) => at) };
 }
 
-test('the end of sessions removes their keys, locks and candidacies, and nothing else', () => {
-  fc.assert(
+test('the end of sessions removes their keys, locks and candidacies, and nothing else', async () => {
+  await fc.assert(
     fc.property(
       fc.array(sessionCommand, { maxLength: 50, size: 'max' }),
       fc.uniqueArray(

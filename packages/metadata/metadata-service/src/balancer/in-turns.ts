@@ -8,7 +8,7 @@ export async function inTurns<Result>(
   ports: BackgroundPorts,
   isWanted: () => boolean,
 ): Promise<Result | undefined> {
-  for (let work = 0; ; ) {
+  for (let work = 0; ;) {
     const step = steps.next();
     if (step.done === true) return step.value;
     work += step.value;

@@ -24,7 +24,7 @@ export function decodeReply(bytes: Uint8Array): MetadataReply | undefined {
   if (bytes.byteLength === 0) return undefined;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const all: Uint8Array[] = [];
-  for (let at = 0; at < bytes.byteLength; ) {
+  for (let at = 0; at < bytes.byteLength;) {
     const length = view.getUint32(at);
     all.push(bytes.slice(at + 4, at + 4 + length));
     at += 4 + length;

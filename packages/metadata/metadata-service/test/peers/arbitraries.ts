@@ -1,18 +1,18 @@
 /** Random commands and replies of every kind. The types ensure that none is missing. */
 import type { MetadataCommand, RepliesByKind } from '@ottla/metadata-core';
-import fc, { type Arbitrary } from 'fast-check';
+import * as fc from 'fast-check';
 
 const text = fc.string({ unit: 'binary', maxLength: 12 });
 const int = fc.oneof(fc.integer(), fc.maxSafeInteger());
 const bytes = fc.uint8Array({ maxLength: 40 });
-const maybe = <T>(one: Arbitrary<T>): Arbitrary<T | undefined> => fc.option(one, { nil: undefined });
-const list = <T>(one: Arbitrary<T>): Arbitrary<T[]> => fc.array(one, { maxLength: 3 });
+const maybe = <T>(one: fc.Arbitrary<T>): fc.Arbitrary<T | undefined> => fc.option(one, { nil: undefined });
+const list = <T>(one: fc.Arbitrary<T>): fc.Arbitrary<T[]> => fc.array(one, { maxLength: 3 });
 const purpose = fc.constantFrom('election' as const, 'lock' as const);
 const election = fc.record({ purpose, name: text });
 const validateOnly = fc.boolean();
 const configs = fc.array(fc.tuple(text, fc.option(text)), { maxLength: 3 }).map((entries) => new Map(entries));
 const outcome = fc.record({ code: fc.integer({ min: -1, max: 133 }), message: text });
-const itemsWith = <T>(rest: { [Field in keyof T]: Arbitrary<T[Field]> }) => list(fc.record({ ...rest, outcome }));
+const itemsWith = <T>(rest: { [Field in keyof T]: fc.Arbitrary<T[Field]> }) => list(fc.record({ ...rest, outcome }));
 const path = text;
 
 const condition = fc.oneof(
@@ -76,7 +76,7 @@ type Kind = MetadataCommand['kind'];
 type FieldsOf<T> = { readonly [Field in keyof T]-?: unknown };
 type CommandOf<Of extends Kind> = FieldsOf<Omit<Extract<MetadataCommand, { readonly kind: Of }>, 'kind'>>;
 
-const commands: { readonly [Of in Kind]: Arbitrary<CommandOf<Of>> } = {
+const commands: { readonly [Of in Kind]: fc.Arbitrary<CommandOf<Of>> } = {
   initialiseCluster: fc.record({ clusterId: text }),
   registerBroker: fc.record({
     brokerId: int,
@@ -329,7 +329,7 @@ const partition = fc.record({
   recovering: fc.boolean(),
 });
 
-const replies: { readonly [Of in Kind]: Arbitrary<FieldsOf<RepliesByKind[Of]>> } = {
+const replies: { readonly [Of in Kind]: fc.Arbitrary<FieldsOf<RepliesByKind[Of]>> } = {
   initialiseCluster: fc.record({ outcome }),
   registerBroker: fc.record({ outcome, brokerEpoch: int }),
   unregisterBroker: fc.record({ outcome }),
@@ -389,10 +389,10 @@ const replies: { readonly [Of in Kind]: Arbitrary<FieldsOf<RepliesByKind[Of]>> }
 
 export const kindsOfCommands: readonly Kind[] = Object.keys(commands) as Kind[];
 
-export function commandOf(kind: Kind): Arbitrary<MetadataCommand> {
-  return (commands[kind] as Arbitrary<object>).map((command) => ({ kind, ...command }) as MetadataCommand);
+export function commandOf(kind: Kind): fc.Arbitrary<MetadataCommand> {
+  return (commands[kind] as fc.Arbitrary<object>).map((command) => ({ kind, ...command }) as MetadataCommand);
 }
 
-export function replyOf(kind: Kind): Arbitrary<RepliesByKind[Kind]> {
-  return replies[kind] as unknown as Arbitrary<RepliesByKind[Kind]>;
+export function replyOf(kind: Kind): fc.Arbitrary<RepliesByKind[Kind]> {
+  return replies[kind] as unknown as fc.Arbitrary<RepliesByKind[Kind]>;
 }

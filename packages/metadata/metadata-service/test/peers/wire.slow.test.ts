@@ -5,7 +5,7 @@
 import { ErrorCode, type MetadataOffset } from '@ottla/base';
 import type { MetadataReply } from '@ottla/metadata-core';
 import { ForwardResponse } from '@ottla/rpc';
-import fc, { type JsonValue } from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { forwardFrameBytesMax } from '../../src/limits.ts';
 import { ReplyParts } from '../../src/peers/reply-parts.ts';
@@ -18,7 +18,7 @@ import { commandOf, kindsOfCommands, replyOf } from './arbitraries.ts';
 /**
  * Any JSON value. Its objects are created without assignments, because a key may be the name of a built-in property.
  */
-const { anyJson } = fc.letrec<{ anyJson: JsonValue }>((tie) => ({
+const { anyJson } = fc.letrec<{ anyJson: fc.JsonValue }>((tie) => ({
   anyJson: fc.oneof(
     { maxDepth: 3, depthSize: 'small' },
     fc.oneof(fc.string(), fc.double({ noNaN: true, noDefaultInfinity: true }), fc.boolean(), fc.constant(null)),
@@ -45,16 +45,16 @@ function received(result: Result): Result | undefined {
 }
 
 describe.each(kindsOfCommands)('%s', (kind) => {
-  test('is decoded as it was encoded', () => {
-    fc.assert(
+  test('is decoded as it was encoded', async () => {
+    await fc.assert(
       fc.property(commandOf(kind), (command) => {
         expect(decodeLeaderCommand(encodeLeaderCommand(command))).toEqual(command);
       }),
     );
   });
 
-  test('gets the reply of the leader', () => {
-    fc.assert(
+  test('gets the reply of the leader', async () => {
+    await fc.assert(
       fc.property(replyOf(kind), fc.nat(), (reply, position) => {
         const result = { kind: 'committed', reply, position: position as MetadataOffset } as const;
         expect(received(result)).toEqual(result);
@@ -62,8 +62,8 @@ describe.each(kindsOfCommands)('%s', (kind) => {
     );
   });
 
-  test('with a missing or replaced field is refused, or is valid', () => {
-    fc.assert(
+  test('with a missing or replaced field is refused, or is valid', async () => {
+    await fc.assert(
       fc.property(commandOf(kind), fc.nat(), anyJson, (command, at, other) => {
         const fields = Object.keys(command).filter((field) => field !== 'kind');
         const field = fields[at % Math.max(1, fields.length)] ?? 'kind';
@@ -145,7 +145,7 @@ test('an invalid value cannot be decoded', () => {
   expect(() => decodeValue({ text: new Uint8Array([0xff, 0xfe]), parts: [] })).toThrow(UnreadableError);
 });
 
-test('any bytes are decoded as a command, or refused', () => {
+test('any bytes are decoded as a command, or refused', async () => {
   const anyText = fc.oneof(
     fc.uint8Array({ maxLength: 200 }),
     anyJson.map((json) => new TextEncoder().encode(JSON.stringify(json))),
@@ -153,7 +153,7 @@ test('any bytes are decoded as a command, or refused', () => {
       .tuple(fc.constantFrom(...kindsOfCommands), fc.array(fc.tuple(fc.string({ maxLength: 8 }), anyJson)))
       .map(([kind, rest]) => new TextEncoder().encode(JSON.stringify({ ...Object.fromEntries(rest), kind }))),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(anyText, fc.array(fc.uint8Array({ maxLength: 4 }), { maxLength: 2 }), (text, parts) => {
       const command = decodeLeaderCommand({ text, parts });
       if ('refused' in command) expect(command.refused.message).toMatch(/./);

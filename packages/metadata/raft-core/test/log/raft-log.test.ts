@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { CommandEntry } from '../../src/log/entry.ts';
 import { RaftLog } from '../../src/log/raft-log.ts';
@@ -54,12 +54,12 @@ it('keeps only the bytes of a command that is part of a larger buffer', () => {
   expect([[...bytes], bytes.buffer.byteLength]).toEqual([[7, 7, 7], 3]);
 });
 
-it('the search for the last matching entry of two logs never skips it', () => {
+it('the search for the last matching entry of two logs never skips it', async () => {
   const terms = fc.array(fc.integer({ min: 0, max: 2 }), { maxLength: 8 }).map((steps) => {
     let term = 1;
     return steps.map((step) => (term += step === 2 ? 1 : 0));
   });
-  fc.assert(
+  await fc.assert(
     fc.property(terms, terms, (one, other) => {
       // Log Matching: if two entries have the same index and term, all earlier entries are equal.
       let agreed = 0;

@@ -1,5 +1,5 @@
 /** Compares the fast calculation of a quorum with a simple one that tries every subset. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { NodeId } from '../../src/index.ts';
 import { reachedByQuorum, verdictOf } from '../../src/membership/quorum.ts';
@@ -19,8 +19,8 @@ function someQuorum(all: readonly (readonly NodeId[])[], request: (id: NodeId) =
   return false;
 }
 
-it('the index of a quorum is the highest one that some majority has reached', () => {
-  fc.assert(
+it('the index of a quorum is the highest one that some majority has reached', async () => {
+  await fc.assert(
     fc.property(groups, values, (all, reached) => {
       const valueOf = (id: NodeId) => reached[id] ?? 0;
       const dumb = [9, 8, 7, 6, 5, 4, 3, 2, 1, 0].find((value) => someQuorum(all, (id) => valueOf(id) >= value));
@@ -30,9 +30,9 @@ it('the index of a quorum is the highest one that some majority has reached', ()
   );
 });
 
-it('an election is won with a majority of votes, lost if none is possible, and open otherwise', () => {
+it('an election is won with a majority of votes, lost if none is possible, and open otherwise', async () => {
   const votes = fc.array(fc.constantFrom(true, false, undefined), { minLength: 8, maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(groups, votes, (all, cast) => {
       const votes = new Map<NodeId, boolean>();
       for (const id of [1, 2, 3, 4, 5, 6, 7] as NodeId[]) if (cast[id] !== undefined) votes.set(id, cast[id]);

@@ -41,7 +41,7 @@ export async function deleteBelow(coordination: Coordination, prefix: string, fo
       owned[0]?.sessionId ?? 0,
     );
   let deleted = 0;
-  for (let at = 0, count = keysPerDeletion; at < paths.length; ) {
+  for (let at = 0, count = keysPerDeletion; at < paths.length;) {
     const some = paths.slice(at, at + count);
     const done = await deleteTogether(coordination, some);
     if (done === undefined) {

@@ -63,7 +63,7 @@ async function memberOf(flags: ClientFlags, id: number, endMs: number): Promise<
  */
 async function responds(flags: ClientFlags, id: number, endMs: number): Promise<boolean> {
   let beforeMs = -1;
-  for (let contacts = 0; contacts < voterContactsMin; ) {
+  for (let contacts = 0; contacts < voterContactsMin;) {
     const silentMs = (await memberOf(flags, id, endMs))?.silentMs;
     if (silentMs === undefined || silentMs >= voterSilenceMsMin) return false;
     if (silentMs <= beforeMs) contacts += 1;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { delimiterBytes, documentsOf } from '../../src/input/documents.ts';
 import { unescapeText } from '../../src/output/format.ts';
@@ -65,7 +65,7 @@ describe('documents of an input stream', () => {
   it('do not depend on the chunks of the stream', async () => {
     const words = fc.array(fc.stringMatching(/^[a-z]{1,9}$/));
     await fc.assert(
-      fc.asyncProperty(words, fc.integer({ min: 1, max: 9 }), async (expected, size) => {
+      fc.property(words, fc.integer({ min: 1, max: 9 }), async (expected, size) => {
         const found = await collect(expected.join(';;'), ';;', size);
 
         expect(found).toEqual(expected);

@@ -77,7 +77,7 @@ async function* chosenRecords(
     return;
   }
   const { from, until } = extent.cursors;
-  for (let cursor = from, remaining = 1; remaining > 0; ) {
+  for (let cursor = from, remaining = 1; remaining > 0;) {
     const page = await readPage(topic, { ...scope, direction: 'forward', cursor, until, limit: 1_000 }, signal);
     [cursor, remaining] = [page.to, page.remaining];
     yield page;

@@ -30,7 +30,7 @@ function changes(old: readonly string[], next: readonly string[]): DiffLine[] {
       common[row * width + column] =
         old[row] === next[column] ? at(row + 1, column + 1) + 1 : Math.max(at(row + 1, column), at(row, column + 1));
   const lines: DiffLine[] = [];
-  for (let row = 0, column = 0; row < old.length || column < next.length; ) {
+  for (let row = 0, column = 0; row < old.length || column < next.length;) {
     const isSame = old[row] === next[column];
     const isRemoved = row < old.length && (column === next.length || at(row + 1, column) >= at(row, column + 1));
     const change = isSame ? ' ' : isRemoved ? '-' : '+';

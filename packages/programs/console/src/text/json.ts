@@ -30,7 +30,7 @@ export function indented(json: string): string {
     const char = json.charAt(at);
     if (char === '"') {
       const start = at;
-      for (at += 1; json[at] !== '"'; ) at += json[at] === '\\' ? 2 : 1;
+      for (at += 1; json[at] !== '"';) at += json[at] === '\\' ? 2 : 1;
       parts.push(json.slice(start, at + 1));
     } else if (char === '{' || char === '[') {
       depth += 1;

@@ -12,7 +12,7 @@ import type { Incoming, NodeAccess, SignIn } from '../node-access.ts';
 type Login = Pick<SignIn, 'authorization'> | SignIn;
 
 interface SealedLogin {
-  readonly iv: Uint8Array;
+  readonly iv: Uint8Array<ArrayBuffer>;
   readonly bytes: ArrayBuffer;
   /** When to renew the token, on the wall clock. Infinity without a refresh token. */
   readonly renewAtMs: number;

@@ -181,7 +181,7 @@ async function decodedPage(
   queues: readonly BufferedScan[],
 ): Promise<DecodedRecord[]> {
   const page: DecodedRecord[] = [];
-  for (let chars = 0; page.length < found.length && chars < browseDecodedCharsMax; ) {
+  for (let chars = 0; page.length < found.length && chars < browseDecodedCharsMax;) {
     for (const one of await search.decode(found.slice(page.length))) {
       page.push(one);
       for (const part of [one.decodedKey, one.decodedValue]) chars += part?.json?.length ?? 0;
@@ -223,7 +223,7 @@ async function merge(
     deadlineMs: startedMs + httpRecordsMsMax,
   };
   const found: StoredRecord[] = [];
-  for (let bytes = 0, steps = 0; found.length < (input.limit ?? 50) && bytes < httpReadBytesMax; ) {
+  for (let bytes = 0, steps = 0; found.length < (input.limit ?? 50) && bytes < httpReadBytesMax;) {
     const empty = queues.filter(({ held, position, goal }) => held.length === 0 && position !== goal);
     if (empty.length > 0) {
       if (c.env.incoming.ended.aborted || (steps++ > 0 && clock.monotonicMs() - startedMs > searchMsMax)) break;
@@ -250,7 +250,7 @@ async function refill(
   search: Search,
   options: StepOptions,
 ): Promise<void> {
-  for (let waiting = queues; waiting.length > 0; ) {
+  for (let waiting = queues; waiting.length > 0;) {
     const read = await step(reader, waiting, options);
     const matching = new Set(await search.among([...read.values()].flat()));
     for (const [queue, records] of read) {

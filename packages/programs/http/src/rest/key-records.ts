@@ -157,7 +157,7 @@ function storedOf({ param }: Call<Reading>, key: Uint8Array, record: KeyRecord<B
 async function shown({ c, input }: Call<Reading>, found: readonly StoredRecord[]): Promise<ShownRecord[]> {
   const formats = { key: input.keyFormat ?? 'schema', value: input.valueFormat ?? 'schema', internal: undefined };
   const page: ShownRecord[] = [];
-  for (let chars = 0; page.length < found.length && chars < browseDecodedCharsMax; ) {
+  for (let chars = 0; page.length < found.length && chars < browseDecodedCharsMax;) {
     for (const { record, ...parts } of await decodeRecords(c, found.slice(page.length), formats)) {
       page.push({ ...recordJson(record, input.encoding ?? 'text'), position: record.offset, ...parts });
       chars += (parts.decodedKey?.json?.length ?? 0) + (parts.decodedValue?.json?.length ?? 0);

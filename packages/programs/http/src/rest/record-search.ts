@@ -41,7 +41,7 @@ export class Search {
     if (matches === undefined) return records;
     refuseFormatted(records, this.#c.env.incoming.mount?.formattedTopics ?? []);
     const found: StoredRecord[] = [];
-    for (let done = 0; done < records.length; ) {
+    for (let done = 0; done < records.length;) {
       for (const one of await this.decode(records.slice(done))) {
         const { record } = one;
         const problem = [one.decodedValue, one.decodedKey].find(

@@ -91,7 +91,7 @@ function routeOf(path: string): string {
 
 async function perform(c: Context<HttpEnv>, operation: Operation, queryShape: Shape): Promise<Response> {
   const checkers = await loadCheckers();
-  const given = Object.entries(c.req.queries()).map(([name, all]) => [name, all.length === 1 ? all[0] : all] as const);
+  const given = Object.entries(c.req.queries()).map(([name, all]) => [name, all?.length === 1 ? all[0] : all] as const);
   const query = checked(checkers.query, queryShape, Object.fromEntries(given), 'the query');
   const text = operation.body === undefined ? '' : jsonText(c.var.body);
   const input = operation.body === undefined ? query : checked(checkers.body, operation.body, parsed(text), 'the body');

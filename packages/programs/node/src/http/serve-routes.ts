@@ -127,7 +127,7 @@ function registryOf(link: Link<NodeFunctions>, threads: SchemaThreads): Registry
     }),
     async *list({ id }, ...parameters): AsyncGenerator<readonly unknown[], undefined> {
       await within(reads, 'openListing')(id, ...parameters);
-      for (let isLast = false; !isLast; ) {
+      for (let isLast = false; !isLast;) {
         const step = await link.ask('readListing', id);
         isLast = step.isLast;
         if (step.items.length > 0) yield step.items;

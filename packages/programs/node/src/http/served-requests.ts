@@ -114,7 +114,7 @@ export class ServedRequests {
   }
 
   async *#bodyOf(id: number): AsyncGenerator<Uint8Array> {
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       const part = await this.#link.ask('readRequest', id);
       isLast = part.isLast;
       // A copy, because the bytes are a part of their batch.

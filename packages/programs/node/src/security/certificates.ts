@@ -1,6 +1,8 @@
 /** Creates a CA and its certificates, with keys on the curve P-256. This module loads the library, so import it on demand. */
 import { createPrivateKey, webcrypto as crypto, randomBytes, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
+// @peculiar/x509 throws at its import without this.
+import 'reflect-metadata';
 import * as x509 from '@peculiar/x509';
 
 /** A certificate and its private key, in PEM. */

@@ -8,7 +8,7 @@ const rule = /^\s*(?:DEFAULT|RULE:((?:\\.|[^\\/])*)\/((?:\\.|[^\\/])*)\/([LU]?))
 /** Returns the rules, or the mistake as the end of a sentence. */
 export function parseMappingRules(text: string): MappingRules | string {
   const rules: MappingRules[] = [];
-  for (let rest = text.trim() === '' ? 'DEFAULT' : text.trim(); rest !== ''; ) {
+  for (let rest = text.trim() === '' ? 'DEFAULT' : text.trim(); rest !== '';) {
     const [whole, pattern, replacement = '', letters = ''] = rule.exec(rest) ?? [];
     if (whole === undefined) return `has "${rest}"; each rule is DEFAULT or RULE:<pattern>/<replacement>/[L|U]`;
     try {

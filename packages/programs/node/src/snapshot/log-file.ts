@@ -113,7 +113,7 @@ async function* batchesOf(path: string, patches: readonly Patch[]): AsyncGenerat
     patched((await file.read(new Uint8Array(bytes), 0, bytes, at)).buffer, at, patches);
   try {
     const size = Math.max((await file.stat()).size, ...patches.map(({ position, bytes }) => position + bytes.length));
-    for (let at = 0; at < size; ) {
+    for (let at = 0; at < size;) {
       const bytes = batchSizeBytes(await read(at, batchHeaderBytes), 0);
       const batch = bytes >= batchHeaderBytes && at + bytes <= size ? await read(at, bytes) : undefined;
       if (batch === undefined || validateBatch(batch, 0, bytes, rules) !== undefined) {

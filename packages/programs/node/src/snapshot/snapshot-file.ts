@@ -77,7 +77,7 @@ export function readSnapshotFile(path: string, file: Uint8Array): SavedSnapshot 
   if (version !== formatVersion) throw bad(`it is in format ${version}, and this version reads ${formatVersion}`);
   let description: SnapshotDescription | undefined;
   const parts: Uint8Array[] = [];
-  for (let at = headBytes; at + frameHeadBytes <= file.byteLength; ) {
+  for (let at = headBytes; at + frameHeadBytes <= file.byteLength;) {
     const end = at + 8 + view.getUint32(at);
     if (end > file.byteLength || end < at + frameHeadBytes) break;
     if (view.getUint32(at + 4) !== nodeCrc32c(file.subarray(at + 8, end))) throw bad(`it is damaged at byte ${at}`);

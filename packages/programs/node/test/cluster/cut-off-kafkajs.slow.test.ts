@@ -43,7 +43,7 @@ test('a consumer of KafkaJS reads on at the new leader while the old one is cut 
 
   cluster.partition([leader]);
   // The old leader cannot store it, so the request is repeated until another node leads.
-  for (let isSent = false; !isSent; )
+  for (let isSent = false; !isSent;)
     isSent = await send('b').then(
       () => true,
       () => false,

@@ -16,7 +16,7 @@ const appendOf = (key: string, ...values: string[]): Json => ({
 
 async function pagesOf(query: string, bound: 'after' | 'before'): Promise<unknown[][]> {
   const pages: unknown[][] = [];
-  for (let from = ''; ; ) {
+  for (let from = ''; ;) {
     const page = await ok('GET', `${records}?${query}${from}`);
     const found = page['records'] as Json[];
     pages.push(valuesOf(found));

@@ -95,7 +95,7 @@ it('decodes every record of a topic whose JSON is too large for one page', async
   type Page = { records: { offset: number; decodedValue: object }[]; to: string; remaining: number };
 
   const seen: unknown[] = [];
-  for (let page: Page | undefined; page?.remaining !== 0; ) {
+  for (let page: Page | undefined; page?.remaining !== 0;) {
     page = await json<Page>(`/api/v1/topics/wide/browse${page === undefined ? '' : `?cursor=${page.to}`}`);
     seen.push(...page.records.map(({ offset, decodedValue }) => [offset, 'json' in decodedValue]));
   }

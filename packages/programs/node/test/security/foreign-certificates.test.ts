@@ -3,6 +3,8 @@ import { webcrypto as crypto, KeyObject } from 'node:crypto';
 import { once } from 'node:events';
 import { connect } from 'node:tls';
 import { Admin } from '@ottla/admin';
+// @peculiar/x509 throws at its import without this.
+import 'reflect-metadata';
 import * as x509 from '@peculiar/x509';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { type Node, startNode } from '../../src/index.ts';

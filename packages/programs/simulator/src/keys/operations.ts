@@ -63,7 +63,7 @@ export async function compareWithScan(
   history: KeyHistory,
 ): Promise<ReadonlyMap<string, SeenRecord[]>> {
   const keyed = new KeyedTopic<KeyEvent>(topic, connection);
-  for (let scanned = await scan(connection, topic); ; ) {
+  for (let scanned = await scan(connection, topic); ;) {
     const compared = [...scanned].map(async ([key, records]) => {
       const [forwards, backwards] = await Promise.all([
         collected(keyed.history(key)),

@@ -77,7 +77,7 @@ export async function readContents(replica: Partition): Promise<Contents | undef
   const stableOffset = replica.readEnd('readCommitted');
   const values = new Map<number, string>();
   const visible = new Set<number>();
-  for (let offset: Offset = startOffset; offset < endOffset; ) {
+  for (let offset: Offset = startOffset; offset < endOffset;) {
     const read = await records.read({
       startOffset: offset,
       endOffsetMax: endOffset,

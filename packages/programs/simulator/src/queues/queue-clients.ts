@@ -35,7 +35,7 @@ export function pause({ timers }: Context, ms: number): Promise<void> {
 
 /** Closes the queue when all its jobs have ended. */
 export async function drain(queue: Pick<Queue, 'describe' | 'close'>, context: Context): Promise<void> {
-  for (let isDone = false; !isDone; ) {
+  for (let isDone = false; !isDone;) {
     await pause(context, recoveryCheckMs);
     const described = await queue.describe().catch(() => undefined);
     isDone =

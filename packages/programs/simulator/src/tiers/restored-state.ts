@@ -62,7 +62,7 @@ export async function committedRecords(
   if (log.firstUnstableOffset !== undefined)
     throw new Error(`a transaction is open at offset ${log.firstUnstableOffset}`);
   const aborted = await log.abortedTransactions(log.startOffset, log.endOffset);
-  for (let { startOffset } = log; startOffset < log.endOffset; ) {
+  for (let { startOffset } = log; startOffset < log.endOffset;) {
     const read = await log.read({ startOffset, endOffsetMax: log.endOffset, bytesMax: 1e6, minOneBatch: true });
     if (read.kind !== 'batches' || read.bytes === 0) throw new Error(`offset ${startOffset} cannot be read`);
     for (const chunk of read.chunks)

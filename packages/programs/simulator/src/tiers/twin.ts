@@ -198,7 +198,7 @@ export class Twin {
     const batches = batchesOf(result.chunks).filter(([endOffset]) => endOffset <= stableEnd);
     const endOffsetMax = (batches.at(-1)?.[0] ?? stableEnd) as Offset;
     const own: Uint8Array[] = [];
-    for (let startOffset = fetchOffset; startOffset < endOffsetMax; ) {
+    for (let startOffset = fetchOffset; startOffset < endOffsetMax;) {
       const read = await this.log.read({ startOffset, endOffsetMax, bytesMax: 1e6, minOneBatch: true });
       if (read.kind !== 'batches' || read.bytes === 0) break;
       own.push(...read.chunks);

@@ -104,7 +104,7 @@ export class Twins {
 
   async #askUntilResponse(key: PartitionKey): Promise<void> {
     const { context, violate } = this.#options;
-    for (let [responded, failed] = [0, 0]; responded < finalQuestions; ) {
+    for (let [responded, failed] = [0, 0]; responded < finalQuestions;) {
       await new Promise<void>((resolve) => void context.timers.after(responded === 0 || failed > 0 ? 100 : 0, resolve));
       const name = `final-${context.history.finalReads}-${key}-${responded}`;
       const hasResponse = (await this.compare(key, name, responded === 0)) !== undefined;

@@ -30,7 +30,7 @@ export async function readEverything(context: Context, finalRead: number): Promi
     clientId: name,
   });
   const reader = new Reader({ name, client, context, finalRead });
-  for (let isDone = false; !isDone; ) {
+  for (let isDone = false; !isDone;) {
     let records = 0;
     try {
       if (reader.positions.size === 0) await reader.assign(await beginnings(client, context.catalog));

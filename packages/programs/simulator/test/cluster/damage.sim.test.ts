@@ -41,7 +41,7 @@ async function flip(story: Story, id: number, segment = 1): Promise<void> {
 /** Reads the log of a node, as a consumer there would. Returns whether it could read everything. */
 async function readOn(story: Story, id: number): Promise<boolean> {
   const log = logOn(story, id)!;
-  for (let startOffset = log.startOffset; startOffset < log.endOffset; ) {
+  for (let startOffset = log.startOffset; startOffset < log.endOffset;) {
     const request = { startOffset, endOffsetMax: log.endOffset, bytesMax: 1e6, minOneBatch: true, readAhead: false };
     const read = await story.cluster.settle(Promise.resolve(log.read(request)));
     if (read.kind !== 'batches' || read.nextOffset === startOffset) return false;

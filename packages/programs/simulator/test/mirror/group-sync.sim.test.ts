@@ -159,7 +159,7 @@ async function play(run: Run): Promise<Record<string, number>> {
   for (const nemesis of nemeses) void nemesis.run();
   const healed = control.pause(faultsMs).then(() => Promise.all(nemeses.map((nemesis) => nemesis.heal())));
   let busy = 1;
-  for (const untilMs = control.time.elapsedMs + faultsMs / 2; control.time.elapsedMs < untilMs; ) {
+  for (const untilMs = control.time.elapsedMs + faultsMs / 2; control.time.elapsedMs < untilMs;) {
     busy = Math.max(busy, await run.write());
     await run.commit(source, 'busy', busy);
     const copied = await run.offsetOf(target, 'busy');

@@ -248,7 +248,7 @@ export class JobAdmin {
     let count = 0;
     const changePartition = async (partition: number): Promise<void> => {
       // Each response gives the `endOffset` for the next request; 0 means that the partition is done.
-      for (let endOffset: number | undefined; endOffset !== 0; ) {
+      for (let endOffset: number | undefined; endOffset !== 0;) {
         if (endOffset !== undefined) onProgress?.(count);
         signal?.throwIfAborted();
         const request: ChangeJobsByStateRequest = { change: JobChange[change], states, endOffset };

@@ -100,7 +100,7 @@ async function merge(
     remainder.page = await list(remainder.partition, remainder.start as Position, jobsMax);
     moveTo(remainder, 0);
   };
-  for (let bytes = 0; jobs.length < limit && bytes < listedJobBytesMax; ) {
+  for (let bytes = 0; jobs.length < limit && bytes < listedJobBytesMax;) {
     const open = all.filter(({ start }) => start !== undefined);
     if (open.length === 0) break;
     const exhausted = open.filter((remainder) => headOf(remainder) === undefined);

@@ -183,7 +183,7 @@ async function begin(
   request: RestoreTopicRequest,
   { signal, onCheck, onUndoPoint }: RestoreTopicOptions,
 ): Promise<RestoreTopicResponse> {
-  for (let { point } = request; ; ) {
+  for (let { point } = request; ;) {
     signal?.throwIfAborted();
     const response = await call(storageService.restoreTopic, { ...request, point }, `restore topic ${request.topic}`);
     if (!response.checking) return response;

@@ -167,7 +167,7 @@ export class Connection {
     let lastProcessed: RpcError | undefined;
     let mayHaveTakenEffect = false;
     let refusals = 0;
-    for (let attempt = 1; ; ) {
+    for (let attempt = 1; ;) {
       const server = servers[this.#serverIndex % servers.length];
       if (server === undefined) throw new ClosedError(`${about}: no server address is known`);
       const isLast = attempt >= attempts;

@@ -1,5 +1,5 @@
 /** Text that is read in place, against `serdes.string`. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readBinary, readText, serdes } from '../../src/index.ts';
 
@@ -18,8 +18,8 @@ function outcome(work: () => unknown): unknown {
   }
 }
 
-test('a range has the text or the error of the string deserializer, whatever surrounds it', () => {
-  fc.assert(
+test('a range has the text or the error of the string deserializer, whatever surrounds it', async () => {
+  await fc.assert(
     fc.property(pieces, pieces, pieces, (before, own, after) => {
       // Like the records of a response, these bytes do not begin at the start of their memory.
       const bytes = Uint8Array.from([0xff, ...before, ...own, ...after]).subarray(1);

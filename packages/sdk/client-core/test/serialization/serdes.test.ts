@@ -21,20 +21,20 @@ function jsonText(): fc.Arbitrary<string> {
 }
 
 describe('a serde', () => {
-  it('deserializes what it has serialized', () => {
-    const comesBack = <T>(serde: Serde<T>, values: fc.Arbitrary<T>): void => {
+  it('deserializes what it has serialized', async () => {
+    const comesBack = async <T>(serde: Serde<T>, values: fc.Arbitrary<T>): Promise<void> => {
       const property = fc.property(values, (value) => {
         expect(serde.deserialize(serde.serialize(value, 't'), 't')).toEqual(value);
       });
-      fc.assert(property);
+      await fc.assert(property);
     };
-    comesBack(serdes.string, fc.option(fc.string({ unit: 'grapheme' })));
-    comesBack(serdes.int32, fc.option(fc.integer()));
-    comesBack(serdes.int64, fc.option(fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n)));
-    comesBack(serdes.double, fc.option(fc.double()));
-    comesBack(serdes.bytes, fc.option(fc.uint8Array()));
+    await comesBack(serdes.string, fc.option(fc.string({ unit: 'grapheme' })));
+    await comesBack(serdes.int32, fc.option(fc.integer()));
+    await comesBack(serdes.int64, fc.option(fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n)));
+    await comesBack(serdes.double, fc.option(fc.double()));
+    await comesBack(serdes.bytes, fc.option(fc.uint8Array()));
     // The JSON text is built without objects, because the test library cannot create them with a frozen prototype.
-    comesBack(
+    await comesBack(
       serdes.json,
       jsonText().map((text) => JSON.parse(text) as unknown),
     );

@@ -133,7 +133,7 @@ export class RecordRunner<Key, Value> implements ActiveRun {
   #take(): boolean {
     const { active, maxPollRecords } = this.#parts;
     try {
-      for (let total = 0; total < (this.#settings.kind === 'record' ? maxPollRecords : 1); ) {
+      for (let total = 0; total < (this.#settings.kind === 'record' ? maxPollRecords : 1);) {
         const count = this.#intake.take();
         if (count === 0) return false;
         total += count;

@@ -3,7 +3,7 @@
  * processed, no offset above an unprocessed record is committed, and none is committed while another member has the partition.
  */
 import { ErrorCode } from '@ottla/base';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Consumer, TopicPartition } from '../../src/index.ts';
 import { VirtualCoordinator } from './virtual-coordinator.ts';
@@ -165,5 +165,5 @@ async function live(seed: number): Promise<void> {
 }
 
 test('a member processes every record of its partitions, and commits only these', async () => {
-  await fc.assert(fc.asyncProperty(fc.integer(), live), { numRuns: 60 });
+  await fc.assert(fc.property(fc.integer(), live), { numRuns: 60 });
 }, 60_000);

@@ -1,5 +1,5 @@
 /** Offsets are committed only behind records that the application has finished, and only while the partition is owned. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Assignment } from '../../src/ownership/assignment.ts';
 import { CommitQueue } from '../../src/ownership/commit-queue.ts';
@@ -7,7 +7,7 @@ import { Delivery } from '../../src/ownership/delivery.ts';
 import { ports } from '../batches.ts';
 import { add, process, reading, take, topicPartition } from './owners.ts';
 
-test('for any order in which records are finished, no offset above an unfinished one is committed', () => {
+test('for any order in which records are finished, no offset above an unfinished one is committed', async () => {
   const property = fc.property(fc.shuffledSubarray([0, 1, 2, 3, 4, 5, 6, 7]), (finished) => {
     const owner = reading(0);
     const works = Array.from({ length: 8 }, () => add(owner));
@@ -19,7 +19,7 @@ test('for any order in which records are finished, no offset above an unfinished
     const end = first < 0 ? works.length : first;
     expect(owner.uncommitted?.offset).toBe(end === 0 ? undefined : end);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test('a failed record is the first of the unfinished ones', () => {

@@ -80,7 +80,7 @@ describe('a partition reader', () => {
     expect(drain(reader)).toEqual(['2:c']);
   });
 
-  it('returns every record once and in order, for any split of the log over responses', () => {
+  it('returns every record once and in order, for any split of the log over responses', async () => {
     const sizes = fc.array(fc.integer({ min: 1, max: 5 }), { minLength: 1, maxLength: 8 });
     const property = fc.property(sizes, fc.nat(20), fc.nat(), (batchSizes, start, chance) => {
       const batches: Uint8Array[] = [];
@@ -109,10 +109,10 @@ describe('a partition reader', () => {
       values.push(...drain(reader));
       expect(values).toEqual(Array.from({ length: end - first }, (_, index) => `${first + index}:v${first + index}`));
     });
-    fc.assert(property, { numRuns: 200 });
+    await fc.assert(property, { numRuns: 200 });
   });
 
-  it('is not affected by invalid bytes', () => {
+  it('is not affected by invalid bytes', async () => {
     const property = fc.property(fc.uint8Array({ maxLength: 200 }), fc.nat(60), fc.nat(255), (noise, at, value) => {
       const twisted = batch(0, ['a', 'b']);
       twisted[at] = value;
@@ -124,6 +124,6 @@ describe('a partition reader', () => {
         expect(thrown).toMatchObject({ code: 'corruptBatch' });
       }
     });
-    fc.assert(property, { numRuns: 300 });
+    await fc.assert(property, { numRuns: 300 });
   });
 });

@@ -19,7 +19,7 @@ export async function* listKeys(
 ): AsyncGenerator<Key, void, undefined> {
   const { stale = false, keysOnly = false, pageSize = pageSizeDefault } = options;
   const limit = integerOption('pageSize', pageSize, 1);
-  for (let after: string | undefined = options.after ?? ''; after !== undefined; ) {
+  for (let after: string | undefined = options.after ?? ''; after !== undefined;) {
     const page: Page = await readPage(caller, { prefix, after, limit, stale, keysOnly });
     yield* page.keys;
     after = page.next;

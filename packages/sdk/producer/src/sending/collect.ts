@@ -44,7 +44,7 @@ interface NodeRequests {
 export function collect(active: Iterable<PartitionQueue>, view: ClusterView, options: CollectOptions): Collecting {
   const round = new Round(view, options);
   // Each pass takes one batch of each partition, the oldest first. So a partition with a backlog cannot use up the requests.
-  for (let queues = [...active]; queues.length > 0; ) {
+  for (let queues = [...active]; queues.length > 0;) {
     queues = queues.filter(({ waiting }) => waiting.length > 0).sort(byOldestBatch);
     queues = queues.filter((queue) => round.takeFirst(queue));
   }

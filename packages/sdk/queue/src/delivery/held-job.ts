@@ -228,7 +228,7 @@ export function jobsOf(
     try {
       if (computeBatchCrc(batches, at, platform.crc32c) !== batchCrc(batches, at))
         throw new Error('its checksum is wrong');
-      for (const cursor = new RecordCursor(batches, at, platform); next < Infinity && cursor.next(); ) {
+      for (const cursor = new RecordCursor(batches, at, platform); next < Infinity && cursor.next();) {
         while (next < cursor.offset) add(undefined);
         if (next === cursor.offset) add(recordAt(cursor));
       }

@@ -88,7 +88,7 @@ export class JobResults {
   async #follow(firstId: string, wait: Wait): Promise<unknown> {
     await this.#parts.setUp();
     if (!wait.isOver) await this.#parts.feed.add(this.#listener);
-    for (let id = firstId; !wait.isOver; ) {
+    for (let id = firstId; !wait.isOver;) {
       const outcome = await this.#nextOutcome(id, wait);
       if (outcome !== undefined && outcome.state !== 'duplicate' && !unfinished.includes(outcome.state))
         return resultOf(outcome);

@@ -168,7 +168,7 @@ export class History {
   /** A store only scans forwards, and a busy key has many versions, so this bisects the time before `toMs`. */
   #lastVersion(packedKey: string, toMs: number): Timed | undefined {
     let last = this.#firstVersion(packedKey, -1, toMs);
-    for (let endMs = toMs; last !== undefined; ) {
+    for (let endMs = toMs; last !== undefined;) {
       const next = this.#firstVersion(packedKey, last.timestamp + 1, endMs);
       if (next === undefined) break;
       const middleMs = Math.ceil((next.timestamp + endMs) / 2);

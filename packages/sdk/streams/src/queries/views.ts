@@ -78,7 +78,7 @@ function windowsOf(
 ): { start: number; end: number; stored: string }[] {
   const { kind, sizeMs } = windows;
   const found: { start: number; end: number; stored: string }[] = [];
-  for (let from = timeId(fromMs - segmentMsOf(windows)); ; ) {
+  for (let from = timeId(fromMs - segmentMsOf(windows)); ;) {
     const [first] = storePartition.range(from, entriesEnd, 1);
     if (first === undefined) return found;
     const start = timeAt(first[0], 0);
@@ -95,7 +95,7 @@ function windowsOf(
 }
 
 function* rowsOf(storePartition: StorePartition, from: string, to: string): Generator<Row, void> {
-  for (let next = from; ; ) {
+  for (let next = from; ;) {
     const rows = storePartition.range(next, to, pageEntriesMax);
     yield* rows;
     const last = rows[pageEntriesMax - 1];

@@ -108,7 +108,7 @@ export class Member {
         lost: () => this.#whenIdle(() => Promise.reject(lossError())),
       });
       storage.keepMemberId(this.id);
-      for (let waitMs = 0; !isClosing(); ) {
+      for (let waitMs = 0; !isClosing();) {
         for (const request of this.#requests.splice(0)) await request();
         if (predecessor !== undefined && this.consumer.metrics().membership === 'member') {
           detach(platform.timers, dismissPredecessor(this.#parts, predecessor));

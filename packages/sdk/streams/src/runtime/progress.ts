@@ -24,7 +24,7 @@ export class Progress {
   /** For the records below these positions, and for all that they have caused in repartition topics. */
   async passed(positions: readonly PartitionPosition[], layout: Layout, signal?: AbortSignal): Promise<void> {
     const { plan } = this.#parts;
-    for (let wanted = positions; wanted.length > 0; ) {
+    for (let wanted = positions; wanted.length > 0;) {
       const next = plan.topicsAfter(wanted.map(({ topic }) => topic));
       await this.poll(signal, async () => {
         const committed = await persistently(this.#parts, () => this.#consumer.committed(wanted));

@@ -53,7 +53,7 @@ export class SortedIds {
   /** The last chunk that begins at or before the id, or else the first one. */
   #chunkOf(id: string): number {
     let low = 0;
-    for (let high = this.#chunks.length - 1; low < high; ) {
+    for (let high = this.#chunks.length - 1; low < high;) {
       const middle = (low + high + 1) >> 1;
       if ((this.#chunks[middle]?.[0] as string) <= id) low = middle;
       else high = middle - 1;
@@ -65,7 +65,7 @@ export class SortedIds {
 /** The index of the first id that is not before this one. */
 export function firstFrom(sorted: readonly string[], id: string): number {
   let low = 0;
-  for (let high = sorted.length; low < high; ) {
+  for (let high = sorted.length; low < high;) {
     const middle = (low + high) >> 1;
     if ((sorted[middle] as string) < id) low = middle + 1;
     else high = middle;

@@ -358,7 +358,7 @@ export class Store {
     let end = changed.length === limit ? `${changed[limit - 1] as string}\0` : to;
     const rows = this.#storePartition.range(from, end, limit);
     if (rows.length === limit) end = `${rows[limit - 1]?.[0] as string}\0`;
-    for (let atRow = 0, atChanged = 0; ; ) {
+    for (let atRow = 0, atChanged = 0; ;) {
       const [row, id] = [rows[atRow], changed[atChanged]];
       let slot: Slot;
       if (id !== undefined && id < end && (row === undefined || id <= row[0])) {

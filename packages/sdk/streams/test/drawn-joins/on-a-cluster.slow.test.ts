@@ -57,7 +57,7 @@ async function readWritten(topic: string): Promise<Written[]> {
   const consumer = new Consumer({ ...client, ...texts, isolationLevel: 'read_committed', autoOffsetReset: 'earliest' });
   consumer.assign([{ topic, partition: 0 }]);
   const all: Written[] = [];
-  for (let records; (records = await settle(consumer.poll(600))).length > 0; )
+  for (let records; (records = await settle(consumer.poll(600))).length > 0;)
     all.push(...records.map(({ key, value, timestamp }) => ({ key: String(key), value: String(value), timestamp })));
   await settle(consumer.close());
   return all;

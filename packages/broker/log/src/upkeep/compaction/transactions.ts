@@ -53,7 +53,7 @@ export class Transactions {
   }
 
   #beginUpTo(offset: number): void {
-    for (let next = this.#later[this.#next]; next !== undefined && next.startOffset <= offset; ) {
+    for (let next = this.#later[this.#next]; next !== undefined && next.startOffset <= offset;) {
       if (!this.#aborted.has(next.producerId))
         this.#aborted.set(next.producerId, { transaction: next, hasBatches: false });
       this.#next += 1;

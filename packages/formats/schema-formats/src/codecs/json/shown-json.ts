@@ -7,7 +7,7 @@ export function shownJson(stored: string): string {
   const text = stored.replace(/^\ufeff/, '');
   const [checked, shown] = [[] as string[], [] as string[]];
   try {
-    for (let at = 0; at < text.length; ) {
+    for (let at = 0; at < text.length;) {
       const start = indexOrEnd(text, at);
       const between = text.slice(at, start);
       at = endOfString(text, start);

@@ -40,7 +40,7 @@ function readField(reader: ByteReader, field: FieldLayout, wire: number, value: 
   if (wire !== wireOf(field)) {
     if (shape !== 'list' || wire !== Wire.sized || item === undefined) return false;
     const outerEnd = narrow(reader);
-    for (const list = value[name] as unknown[]; reader.at < reader.end; ) list.push(item.read(reader));
+    for (const list = value[name] as unknown[]; reader.at < reader.end;) list.push(item.read(reader));
     reader.end = outerEnd;
   } else if (shape === 'list') (value[name] as unknown[]).push(readOne(reader, field, undefined));
   else if (field.isImplicit) value[name] = item?.read(reader);

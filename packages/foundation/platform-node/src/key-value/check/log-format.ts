@@ -140,7 +140,7 @@ function isTorn(file: Uint8Array, at: number): boolean {
  * or up to the end of the file.
  */
 function hasLostPart(file: Uint8Array, at: number, end: number): boolean {
-  for (let from = at; from < end; ) {
+  for (let from = at; from < end;) {
     const sectorEnd = from - (from % sectorBytes) + sectorBytes;
     const isWhole = from === at || sectorEnd - from === sectorBytes;
     if (isWhole && sectorEnd <= file.byteLength && isZero(file, from, sectorEnd)) return true;

@@ -1,5 +1,5 @@
 /** The mounted console for a request of Node's HTTP server, which the middleware of Express may have seen before. */
-import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream/promises';
 import { below, bodyIsGone, handleIfAdmitted, linkPrefixOf, outside, refusal } from './admission.ts';
 import type { AdmittedRequest, Mount } from './mount-point.ts';
@@ -99,8 +99,7 @@ export async function write({ status, headers, body }: Response, response: Serve
     else response.setHeader(name, value);
   }
   // `server.close` ends only idle connections, and the console would keep polling on this one.
-  const { server } = response.req.socket as { readonly server?: Server };
-  if (server?.listening === false) response.shouldKeepAlive = false;
+  if (response.req.socket.server?.listening === false) response.shouldKeepAlive = false;
   // After a failure, the connection is closed, so the client cannot take a part of the response for all of it.
   await pipeline(body ?? [], response).catch(() => undefined);
 }

@@ -36,7 +36,7 @@ function startOf(logs: readonly (PartitionLog | undefined)[]): number {
 /** One text for each batch from `from` to the high watermark. */
 async function committedBatches(log: PartitionLog, from: number): Promise<readonly string[]> {
   const batches: string[] = [];
-  for (let startOffset = from; startOffset < log.highWatermark; ) {
+  for (let startOffset = from; startOffset < log.highWatermark;) {
     const read = await log.read({
       startOffset: startOffset as typeof log.startOffset,
       endOffsetMax: log.highWatermark,
