@@ -82,8 +82,7 @@ function readOptions() {
     }
     if (Boolean(values.only) !== positionals.length > 0) throw new Error('Give the names of parts after --only.');
     const tier = values.full ? fullParts : shortParts;
-    // A part of both tiers may have another Node in each.
-    const all = [...new Map([...fullParts, ...shortParts, ...tier].map((part) => [part.name, part])).values()];
+    const all = [...new Map([...fullParts, ...shortParts].map((part) => [part.name, part])).values()];
     const unknown = positionals.find((name) => all.every((part) => part.name !== name));
     if (unknown !== undefined) throw new Error(`No part is named ${unknown}. See .ci/run --full --list.`);
     return { options: values, chosen: values.only ? all.filter(({ name }) => positionals.includes(name)) : tier };

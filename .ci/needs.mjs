@@ -24,20 +24,9 @@ function program(name, packageName, folderName = packageName.split('=')[0]) {
   };
 }
 
-/** Another line of Node. Parts with this need run it as `node`, and so do their child processes. */
-function nodeLine(major) {
-  const folder = join(root, '.cache', `node-${major}`);
-  const name = `node-linux-${process.arch}`;
-  return {
-    install: `[ -x '${folder}/node_modules/${name}/bin/node' ] ||
-      npm install --prefix '${folder}' --no-save --no-audit --no-fund ${name}@${major}`,
-    firstPath: `${folder}/node_modules/${name}/bin`,
-  };
-}
-
 /**
  * `debian` has packages of the system, which are installed before the first part. `install` is a line of bash, which runs before the
- * first part with this need. Such parts get the folder `path` at the end of their PATH, and `firstPath` at its start.
+ * first part with this need. Such parts get the folder `path` at the end of their PATH.
  */
 const needs = {
   tools: { debian: ['curl', 'xz-utils'] },
@@ -75,9 +64,6 @@ const needs = {
   registry: { debian: ['docker-registry'] },
   pip: { debian: ['python3-pip'] },
   helm: program('helm', 'kubernetes-helm'),
-  'node-22': nodeLine(22),
-  'node-24': nodeLine(24),
-  'node-26': nodeLine(26),
   image: { debian: has('dockerd') ? [] : ['docker.io', 'iptables'], prepare: buildImage },
 };
 
@@ -96,11 +82,10 @@ const prepared = new Map();
 export async function provide(names, log) {
   const env = { PATH: process.env.PATH };
   for (const name of names) {
-    const { install, prepare, path, firstPath } = needOf(name);
+    const { install, prepare, path } = needOf(name);
     if (!prepared.has(name)) prepared.set(name, prepare?.(log) ?? (install && must(install, log)));
     Object.assign(env, await prepared.get(name));
     if (path !== undefined) env.PATH += `:${path}`;
-    if (firstPath !== undefined) env.PATH = `${firstPath}:${env.PATH}`;
   }
   return env;
 }

@@ -62,7 +62,7 @@ function suites(name, paths, options) {
   return e2e(name, files, 'full', options);
 }
 
-/** Marks a part of the short tier whose cases a further part runs too, in full size or on a newer Node. The full tier runs only the latter. */
+/** Marks a part of the short tier whose cases a further part runs too, in full size. The full tier runs only the latter. */
 const excerpt = (short) => ({ ...short, isExcerpt: true });
 
 /** In a small run, each suite chooses its own amounts and cases. */
@@ -79,17 +79,9 @@ function onKubernetes(name) {
   return { ...one, command: `node --import tsx test-e2e/deploy/kubernetes/cluster/main.ts env ${one.command}` };
 }
 
-/** The line of the image, and the other maintained ones. */
-const nodeLines = [24, 22, 26];
-
 /** The run has built everything before its first part. */
 const vitest = 'node_modules/.bin/vitest run --mode built';
 const slowTests = `${vitest} --project slow --project unfrozen --maxWorkers=2`;
-
-function wholeOnNode(major) {
-  const command = `node --version; npm test; ${slowTests}`;
-  return part(`node-${major}`, command, { needs: `node-${major} ${testNeeds}`, uses: alone });
-}
 
 /** `pinned` are seeds that have found a fault. Remove one when it no longer fails without the fix. */
 function simulation(scenario, seeds, pinned = []) {
@@ -98,11 +90,11 @@ function simulation(scenario, seeds, pinned = []) {
   return part(`simulate-${scenario}`, commands.join('; '), { uses: background });
 }
 
-/** 100 nodes share one heap. Without the last flag, which Node 20 lacks, their buffers make V8 collect all of it again and again. */
+/** 100 nodes share one heap. Without the last flag, their buffers make V8 collect all of it again and again. */
 function atScale() {
   const heap = '--max-old-space-size=8192 --max-semi-space-size=256 --external-memory-accounted-in-global-limit';
   const command = `node ${heap} packages/programs/simulator/dist/main.js --scenario scale --seed 1`;
-  return part('simulate-scale', command, { needs: 'node-24', uses: background });
+  return part('simulate-scale', command, { uses: background });
 }
 
 function underWindowsRules() {
@@ -123,9 +115,6 @@ const fixedSeeds = ['--seeds 1-50', '--scenario raft --seeds 1-200', '--scenario
 
 const simulate = (options) => `nice npm run -s simulate -- ${options}`;
 
-/** A seed gives the same run on each line of Node, and the newer one computes faster. */
-const onFastNode = { needs: `node-${nodeLines[0]}`, uses: computing };
-
 /** The tests that cut the power at each write, sync and rename of the log. */
 const logCrashTests = ['crash', 'compaction-crash', 'journal-crash', 'kill-then-power'].map(
   (name) => `packages/broker/log/test/${name}.`,
@@ -133,15 +122,14 @@ const logCrashTests = ['crash', 'compaction-crash', 'journal-crash', 'kill-then-
 
 /** The short tier must end within 20 minutes on two slow cores, from a fresh clone. Everything else belongs to the full tier. */
 export const shortParts = [
-  excerpt(part('test', 'npm test', { needs: testNeeds, uses: wholeMachine })),
-  excerpt(part('test-24', 'node --version; npm test', { needs: `node-24 ${testNeeds}`, uses: wholeMachine })),
+  part('test', 'npm test', { needs: testNeeds, uses: wholeMachine }),
   part('lint', 'nice npm run -s lint', { uses: computing }),
   part('typecheck', 'nice npm run -s typecheck', { uses: computing }),
   part('api', 'nice node scripts/api-report.mjs --check', { uses: computing }),
-  excerpt(part('released-types', `nice ${vitest} scripts/released-types`, onFastNode)),
-  part('seeds', fixedSeeds.map(simulate).join('; '), onFastNode),
-  excerpt(part('cluster-seeds', simulate('--scenario cluster --seeds 1-3'), onFastNode)),
-  excerpt(part('log-crashes', `nice ${vitest} --maxWorkers=1 ${logCrashTests.join(' ')}`, onFastNode)),
+  excerpt(part('released-types', `nice ${vitest} scripts/released-types`, { uses: computing })),
+  part('seeds', fixedSeeds.map(simulate).join('; '), { uses: computing }),
+  excerpt(part('cluster-seeds', simulate('--scenario cluster --seeds 1-3'), { uses: computing })),
+  excerpt(part('log-crashes', `nice ${vitest} --maxWorkers=1 ${logCrashTests.join(' ')}`, { uses: computing })),
   inOwnNetwork(small('small-released', 'operations/released/released', { needs: 'tools namespaces' })),
   small('small-upgrade', 'operations/upgrade/upgrade', { needs: 'last-release' }),
   small('small-install', 'deploy/install/install', { needs: 'kcat' }),
@@ -156,7 +144,7 @@ const furtherParts = [
   part('fuzz', 'nice npm run -s fuzz -- --seed 1 --runs 2000', { uses: computing }),
   part('samples', `${vitest} --project docs --maxWorkers=1`, { needs: 'tools' }),
   part('released-samples', `OTTLA_TEST_RELEASED_MANUAL=1 ${vitest} examples/guides/samples`, { needs: 'tools' }),
-  part('site', 'nice npm run -s docs', onFastNode),
+  part('site', 'nice npm run -s docs', { uses: computing }),
   suites('counts', 'operations/footprint/counts', { needs: 'faults' }),
   suites('definitions', 'compatibility/kafka-definitions', { needs: 'kafka' }),
   suites('logins', 'security/logins/', { needs: 'kcat python kafka' }),
@@ -194,7 +182,6 @@ const furtherParts = [
   simulation('mirror', '1-40', [31000273, 1022926709]),
   simulation('standby', '1-10'),
   part('model', 'npm run -s model', { uses: background }),
-  ...nodeLines.map(wholeOnNode),
   // Shows that the scenarios of the bench run and count right. No figure fails them.
   part('bench', 'npm run -s bench -- --quick', {
     needs: 'kcat redis',
@@ -344,18 +331,9 @@ function startRank({ name, uses }) {
   return rules.indexOf(true);
 }
 
-/** These stay on the Node of the machine. The package must install, and pass its tests and samples, on the oldest line. */
-const onOwnNode = ['slow', 'samples', 'released-samples', 'counts', 'install', 'thin-client'];
-
-/** The short tier covers the oldest Node. The line of the image needs a third less processor time, and can keep compiled code. */
-function onImageNode(one) {
-  const hasNode = onOwnNode.includes(one.name) || one.needs.some((need) => need.startsWith('node-'));
-  return hasNode ? one : { ...one, needs: [...one.needs, `node-${nodeLines[0]}`] };
-}
-
 /** What a part takes in a tier. */
 export const usesOf = ({ uses }, isFull) => (isFull && uses === computing ? { ...uses, suites: 1 } : uses);
 
-export const fullParts = [...shortParts.filter(({ isExcerpt }) => !isExcerpt), ...furtherParts]
-  .map(onImageNode)
-  .sort((one, other) => startRank(one) - startRank(other));
+export const fullParts = [...shortParts.filter(({ isExcerpt }) => !isExcerpt), ...furtherParts].sort(
+  (one, other) => startRank(one) - startRank(other),
+);
