@@ -6,23 +6,21 @@ export default {
   ignoreExportsUsedInFile: true,
   // Connectors import their large drivers on first use.
   exclude: ['optionalPeerDependencies'],
-  ignoreBinaries: ['docker-registry', 'fsfreeze', 'mkfs.ext4', 'mount', 'etcd', 'kcat', 'kubectl', 'apt-cache', 'java', 'redis-server', 'script', 'strace', 'umount', 'unshare'],
-  // Found at run time by name: native codecs, and tools that the scripts start.
+  ignoreBinaries: ['docker-registry', 'fsfreeze', 'mkfs.ext4', 'mount', 'etcd', 'kcat', 'apt-cache', 'redis-server', 'script', 'strace', 'umount', 'unshare'],
+  // Found at run time by name: native codecs.
   ignoreDependencies: [
     '@node-rs/crc32',
     '@toondepauw/node-zstd',
     'snappy',
-    'typescript-native',
-    'oxlint-tsgolint',
   ],
   workspaces: {
     '.': {
       // The root is the package that users install: its program needs what the packages of the workspace import, and its tools use them.
       ignoreDependencies: [
-        ...[/^@ottla\//, /hono/, /^@peculiar\//, 'reflect-metadata', 'cron-parser', 'level', 'lmdb', 'pino', 're2js'],
-        ...[/^csv-/, 'hyparquet-writer', 'openid-client', 'pg-copy-streams', /^react(-dom)?$/, '@tanstack/react-query'],
+        ...[/^@ottla\//, /hono/],
+        ...[/^csv-/, 'hyparquet-writer', 'pg-copy-streams', /^react(-dom)?$/, '@tanstack/react-query'],
       ],
-      entry: ['scripts/*.{mjs,ts}', 'scripts/package/*.mjs', 'test-e2e/**/*.ts', 'bench/**/*.ts', 'fuzz/main.ts', 'fuzz/test/*.ts', 'examples/**/*.ts', '!examples/frameworks/**'],
+      entry: ['scripts/*.{mjs,ts}', 'scripts/package/*.mjs', 'test-e2e/**/*.ts', 'bench/**/*.ts', 'fuzz/test/*.ts', 'examples/**/*.ts', '!examples/frameworks/**'],
       project: ['scripts/**/*.{mjs,ts}', 'test-e2e/**/*.ts', 'bench/**/*.ts', 'fuzz/**/*.ts'],
     },
     'packages/*/*': { project },

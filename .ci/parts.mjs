@@ -127,6 +127,7 @@ export const shortParts = [
   part('typecheck', 'nice npm run -s typecheck', { uses: computing }),
   part('api', 'nice node scripts/api-report.mjs --check', { uses: computing }),
   excerpt(part('released-types', `nice ${vitest} scripts/released-types`, { uses: computing })),
+  excerpt(part('fake-timers', `nice ${vitest} --project unfrozen fake-timers live-connections`, { uses: computing })),
   part('seeds', fixedSeeds.map(simulate).join('; '), { uses: computing }),
   excerpt(part('cluster-seeds', simulate('--scenario cluster --seeds 1-3'), { uses: computing })),
   excerpt(part('log-crashes', `nice ${vitest} --maxWorkers=1 ${logCrashTests.join(' ')}`, { uses: computing })),

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -197,7 +196,7 @@ test('a source harness calls warned, and reports a misspelled option', async () 
   });
   const shown: string[] = [];
   const options = { tolerent: true, warned: (all: readonly string[]) => void shown.push(...all) };
-  const warning = once(process, 'warning');
+  const warning = new Promise<Error>((resolve) => process.once('warning', resolve));
 
   await new SourceHarness(connector, {}, options).start();
 

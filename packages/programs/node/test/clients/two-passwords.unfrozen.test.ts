@@ -1,5 +1,6 @@
 import { Admin } from '@ottla/admin';
-import { alterUserScramCredentialsV0, Connection } from '@platformatic/kafka';
+import { Connection } from '@platformatic/kafka';
+import { alterUserScramCredentialsV0 } from '@platformatic/kafka/apis';
 import { expect, onTestFinished, test } from 'vitest';
 import { startNode } from '../../src/index.ts';
 

@@ -1,6 +1,5 @@
 /** A running node whose directory is deleted or replaced. Windows refuses both while the node has its files open. */
 import { execFileSync } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -58,7 +57,9 @@ describe.skipIf(process.platform === 'win32')('a running node', { timeout: 20_00
     remove(dataDir);
     add();
 
-    expect(String(await once(process, 'warning'))).toContain(`${dataDir} was deleted`);
+    expect(String(await new Promise<Error>((resolve) => process.once('warning', resolve)))).toContain(
+      `${dataDir} was deleted`,
+    );
   });
 
   it('does not create its deleted directory again for a new queue', async () => {

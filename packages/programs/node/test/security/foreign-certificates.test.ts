@@ -31,7 +31,7 @@ async function issue(subject: string | x509.JsonName, issuer?: Party, isAuthorit
   const request = { ...signer, subject, publicKey, extensions, signingAlgorithm: algorithm };
   const certificate = await x509.X509CertificateGenerator.create(request, crypto);
   const chain = `${certificate.toString('pem')}\n${issuer?.chain ?? ''}`;
-  return { certificate, key, chain, pem: chain + String(KeyObject.from(key).export({ type: 'pkcs8', format: 'pem' })) };
+  return { certificate, key, chain, pem: chain + KeyObject.from(key).export({ type: 'pkcs8', format: 'pem' }) };
 }
 
 const root = await issue('CN=root', undefined, true);
