@@ -9,6 +9,7 @@ import {
   type DrainOptions,
   drainedStatesOf,
   type JobAdmin,
+  type JobStatus,
   type QueueDescription,
 } from '@ottla/admin';
 import {
@@ -42,6 +43,11 @@ export async function cancelRun(journals: Journals, queue: string, id: string, o
   const job = await jobs.get(id, { record: false });
   // Behind an open transaction, a job is unknown by its `customId`. It has not started, and `cancel` waits for it.
   if (job === undefined) return jobs.cancel(id, { active: options.active === true });
+  return cancelKnownRun(journals, queue, job, options);
+}
+
+async function cancelKnownRun(journals: Journals, queue: string, job: JobStatus, options: Options): Promise<boolean> {
+  const jobs = journals.parts.admin.queues.jobs(queue, queue, parentOnly);
   const journal = journals.of(queue);
   const runId = runIdOf(jobs.knownLife, job.id);
   if (options.cleanUp === true && ['ready', 'active', 'delayed', 'blocked'].includes(job.state)) {
@@ -79,7 +85,7 @@ export async function drainRuns(
   const waiting = states.filter((state) => !isFinished(state));
   const removed = finished.length === 0 ? 0 : await jobs.drain({ state: finished, signal });
   if (waiting.length === 0) return removed;
-  const cancel = (id: string): Promise<boolean> => cancelRun(journals, queue, id, {});
+  const cancel = (job: JobStatus): Promise<boolean> => cancelKnownRun(journals, queue, job, {});
   return (
     removed +
     (await changeEach(jobs, waiting, cancel, { signal, onProgress: (count) => onProgress?.(removed + count) }))

@@ -1,5 +1,5 @@
 /** Changes the jobs of a queue with steps one by one, because each change needs the job's journal. */
-import type { JobAdmin } from '@ottla/admin';
+import type { JobAdmin, JobStatus } from '@ottla/admin';
 import type { AbortOptions } from '@ottla/client-core';
 import { cancelledAtOnceMax } from '../limits.ts';
 
@@ -7,14 +7,14 @@ import { cancelledAtOnceMax } from '../limits.ts';
 export async function changeEach(
   jobs: JobAdmin,
   states: Parameters<JobAdmin['list']>[0],
-  change: (id: string) => Promise<boolean>,
+  change: (job: JobStatus) => Promise<boolean>,
   { signal, onProgress }: AbortOptions & { readonly onProgress?: (jobs: number) => void },
 ): Promise<number> {
   let count = 0;
   let cursor: string | undefined;
   do {
     const page = await jobs.list(states, { cursor, limit: cancelledAtOnceMax, newestFirst: true, signal });
-    const outcomes = await Promise.all(page.jobs.map(({ id }) => change(id)));
+    const outcomes = await Promise.all(page.jobs.map(change));
     count += outcomes.filter(Boolean).length;
     ({ cursor } = page);
     if (cursor !== undefined) onProgress?.(count);

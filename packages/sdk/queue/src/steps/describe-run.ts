@@ -18,18 +18,19 @@ export function describeRun(
   runId: string,
   job: Pick<JobStatus, 'state' | 'waitsFor'>,
 ): Promise<RunDescription> {
-  return describeLog(new RunLog(journal, runId), job);
+  return describeLog(new RunLog(journal, runId), job, { listsSignals: true });
 }
 
-/** Reads the journal and the inbox of a new `RunLog`. */
+/** Reads the journal and the inbox of a new `RunLog`. Without `listsSignals`, it reads the inbox only if a step depends on it. */
 export async function describeLog(
   log: RunLog,
   { state: jobState, waitsFor }: Pick<JobStatus, 'state' | 'waitsFor'>,
+  { listsSignals }: { readonly listsSignals: boolean },
 ): Promise<RunDescription> {
   // A failed step that a redrive would repeat is still shown as failed, until it has another entry.
   const latest = new Map<string, Begun | Done>();
   await log.readJournal((entry) => 'name' in entry && latest.set(entry.name, entry));
-  await log.readInbox();
+  if (listsSignals || log.state.usesInbox) await log.readInbox();
   const steps = [...latest.values()].map((entry) => infoOf(log.state, entry, jobState));
   // After an error of its handler, a job waits for its own backoff.
   const waits =

@@ -35,6 +35,8 @@ export class RunState {
   readonly versions: { first: number | undefined; highest: number } = { first: undefined, highest: 0 };
   /** The last entry, if it is of this type. */
   parked: Parked | undefined;
+  /** Whether the last entry starts a wait or parks the job. After any other, the handler may have left its open waits behind. */
+  endsWithWait = false;
   /** Set while the last entry is that of the job's death. */
   death: Reset['death'];
   /** Whether the job has died with a failed step, so that a worker gets it only after a redrive. */
@@ -70,6 +72,7 @@ export class RunState {
     this.size.chars += chars;
     this.#applyStamp(entry);
     this.parked = entry.type === 'parked' ? entry : undefined;
+    this.endsWithWait = entry.type === 'parked' || entry.type === 'begun';
     this.death = entry.type === 'reset' ? entry.death : undefined;
     if (entry.type === 'begun') this.#applyBegun(entry);
     else if (entry.type === 'done') this.#applyDone(entry);

@@ -1,7 +1,8 @@
 /** Timeouts, cancellations and promotions of runs. */
+import { RetryLaterError } from '@ottla/client-core';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Queue, StepContext, StepFailedError, StepHandler, StepJob, StepQueue } from '../../src/index.ts';
-import { admin, advance, endOffset, nowMs, queueOf, settle, sleep, stop } from '../virtual-queues.ts';
+import { admin, advance, connection, endOffset, nowMs, queueOf, settle, sleep, stop } from '../virtual-queues.ts';
 import { FrozenProcess } from './frozen-process.ts';
 import { begin, dayMs, range, run, startWithSteps, stepQueueOf, working } from './step-queues.ts';
 
@@ -87,6 +88,90 @@ test('promoting all jobs ends each backoff, and does not count a job that contin
 
   expect(await settle(queue.counts())).toMatchObject({ delayed: 1 });
 });
+
+/** A queue whose requests about single jobs and their journals are counted by method. */
+function countingQueue(): { operator: StepQueue<string>; requests: Record<string, number> } {
+  const { platform } = connection();
+  const requests: Record<string, number> = {};
+  const count = ({ path }: { readonly path: string }): void => {
+    const name = path.slice(path.lastIndexOf('/') + 1);
+    if (['GetJob', 'ChangeJob', 'ReadKey'].includes(name)) requests[name] = (requests[name] ?? 0) + 1;
+  };
+  const channel: typeof platform.rpc.channel = (options) => {
+    const real = platform.rpc.channel(options);
+    return {
+      close: () => real.close(),
+      unary: (method, request, call) => {
+        count(method);
+        return real.unary(method, request, call);
+      },
+      open: (method, handler, call) => {
+        const stream = real.open(method, handler, call);
+        const write = stream.write.bind(stream);
+        stream.write = (message, released) => {
+          count(method);
+          return write(message, released);
+        };
+        return stream;
+      },
+    };
+  };
+  return { operator: stepQueueOf({ platform: { ...platform, rpc: { ...platform.rpc, channel } } }), requests };
+}
+
+describe('a change of 60 waiting jobs', () => {
+  let deliveries = 0;
+  beforeEach(async () => {
+    const { queue } = working((job) => {
+      deliveries += 1;
+      return job.data === 'sleeps' ? job.sleep('nap', '7d') : job.waitFor('approved');
+    });
+    await settle(queue.addMany(range(60).map((index) => ({ data: index < 40 ? 'sleeps' : 'waits' }))));
+    await advance(5_000);
+    deliveries = 0;
+  });
+
+  test('by promote reads each journal and each awaited inbox once, and wakes no job', async () => {
+    const { operator, requests } = countingQueue();
+
+    expect(await settle(operator.promote({ state: 'delayed' }))).toBe(0);
+    await advance(2_000);
+
+    expect({ ...requests, deliveries }).toEqual({ ReadKey: 60 + 20, deliveries: 0 });
+  });
+
+  test('by drain looks no job up again', async () => {
+    const { operator, requests } = countingQueue();
+
+    expect(await settle(operator.drain({ delayed: true }))).toBe(60);
+
+    expect(requests).toEqual({ ChangeJob: 60, ReadKey: 60 + 20 });
+  });
+});
+
+test.each(['after a race', 'before its sleep', 'before its waitFor'])(
+  'promoting all jobs ends a delay that a handler has asked for %s, although a wait is open',
+  async (when) => {
+    let deliveries = 0;
+    const { queue } = working(async (job) => {
+      deliveries += 1;
+      const isPostponing = deliveries === 2;
+      if (isPostponing && when !== 'after a race') throw new RetryLaterError('1h');
+      const first = when === 'before its waitFor' ? job.waitFor('go') : job.sleep('short', '5s');
+      await Promise.race([first, job.sleep('long', '7d')]);
+      if (isPostponing) throw new RetryLaterError('1h');
+    });
+    const id = await begin(queue, '');
+    if (when === 'before its waitFor') await settle(queue.signal(id, 'go'));
+    await advance(10_000);
+    expect(deliveries).toBe(2);
+
+    await settle(queue.promote({ state: 'delayed' }));
+    await advance(2_000);
+
+    expect(await settle(queue.getJob(id))).toMatchObject({ state: 'completed' });
+  },
+);
 
 test('an option whose loss would skip a refund or repeat a signal is refused', async () => {
   const { queue } = working((job) => job.waitFor('approved'));
