@@ -150,9 +150,8 @@ export class StoredList<Entry extends Sequenced> {
 
   #add(entry: Entry): void {
     const index = this.#indexOf(entry.sequence);
-    const page = this.#pages.get(index) ?? [];
+    const page = this.#pages.getOrInsert(index, []);
     page.push(entry);
-    this.#pages.set(index, page);
     this.#nextSequence = entry.sequence + 1;
     this.#size += 1;
     const bytes = bytesOf(entry);

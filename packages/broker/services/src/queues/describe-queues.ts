@@ -37,9 +37,8 @@ export async function describeQueues(
           : unmeasured(partition, ErrorCode.POLICY_VIOLATION, tooMany),
       );
       if (!isAsked) continue;
-      const asked = byLeader.get(leader) ?? [];
-      asked.push({ address: { groupId, topicId, partition, owner: owners[partition] ?? '' }, results });
-      byLeader.set(leader, asked);
+      const address = { groupId, topicId, partition, owner: owners[partition] ?? '' };
+      byLeader.getOrInsert(leader, []).push({ address, results });
     }
     const { isPaused: paused, deadLetterTopic, ordersByKey, hasSteps } = shareRulesOf(context, groupId);
     return [

@@ -42,8 +42,7 @@ export class QueueRetention {
     const shares = await listShares(this.#context);
     // A number is an error code. Without the offsets of all groups, nothing more may be deleted.
     if (typeof shares === 'number') return;
-    const byTopic = new Map<string, typeof shares>();
-    for (const share of shares) byTopic.set(share.topicId, [...(byTopic.get(share.topicId) ?? []), share]);
+    const byTopic = Map.groupBy(shares, ({ topicId }) => topicId);
     for (const partition of partitions) {
       const { topicName, topicId, index, log, highWatermark } = partition;
       // If no group reads the topic, either all records wait for the first group, or all count as finished.

@@ -90,7 +90,7 @@ function requestShares(
   const wanted = groupIds && new Set(groupIds.map((groupId) => partitionOfGroup(groupId, leaders.length)));
   const byLeader = new Map<BrokerId, number[]>();
   for (const [index, leader] of leaders.entries())
-    if (wanted?.has(index) !== false) byLeader.set(leader, [...(byLeader.get(leader) ?? []), index]);
+    if (wanted?.has(index) !== false) byLeader.getOrInsert(leader, []).push(index);
   return Promise.all(
     [...byLeader].map(([leader, coordinators]) =>
       peers.call(leader, service.listShares, { coordinators, groupId: only }),

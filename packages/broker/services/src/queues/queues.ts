@@ -186,10 +186,8 @@ export class Queues implements HostedCoordinator {
   }
 
   #queueOf(groupId: string, partition: Partition): LedQueue {
-    const ofPartition = this.#queues.get(partition) ?? new Map<string, LedQueue>();
-    const queue = ofPartition.get(groupId) ?? new LedQueue(this.#host, groupId, partition);
-    this.#queues.set(partition, ofPartition.set(groupId, queue));
-    return queue;
+    const ofPartition = this.#queues.getOrInsertComputed(partition, () => new Map());
+    return ofPartition.getOrInsertComputed(groupId, () => new LedQueue(this.#host, groupId, partition));
   }
 }
 

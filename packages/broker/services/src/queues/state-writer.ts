@@ -44,10 +44,7 @@ export class StateWriter {
   stored(): Promise<ErrorCode> {
     if (this.#closedWith !== undefined) return Promise.resolve(this.#closedWith);
     if (this.#nextWait === undefined) {
-      let resolve: Wait['resolve'] = () => undefined;
-      const stored = new Promise<ErrorCode>((done) => {
-        resolve = done;
-      });
+      const { promise: stored, resolve } = Promise.withResolvers<ErrorCode>();
       this.#nextWait = { sinceMs: this.#context.clock.monotonicMs(), stored, resolve };
       void this.#write();
     }

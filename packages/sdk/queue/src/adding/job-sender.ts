@@ -159,9 +159,8 @@ export class JobSender {
 
   /** Waits up to `timeoutMs` for the pending calls, and rejects the others. */
   async close(timeoutMs: number): Promise<void> {
-    const drained = new Promise<void>((resolve) => {
-      this.#drained = resolve;
-    });
+    const { promise: drained, resolve } = Promise.withResolvers<void>();
+    this.#drained = resolve;
     if (this.#pending > 0) await within(this.#parts.platform.timers, timeoutMs, drained, () => undefined);
     // A call that still waits for the set-up must find a closed producer, and not create one.
     await (this.#pending > 0 ? this.producer : this.#producer)?.close(0);

@@ -334,10 +334,9 @@ export class LeaderStreams implements WorkStreamEvents {
     for (const outcome of this.#outcomes.takeMessage()) {
       const { partition } = outcome.jobs[0] as HeldJob;
       const stream = this.#streams.get(this.#leaders[partition] ?? -1);
-      const ofStream = byStream.get(stream) ?? [];
+      const ofStream = byStream.getOrInsert(stream, []);
       if (this.#isStale(outcome, nowMs)) this.#reportLost(outcome);
       else if (isNeeded(outcome)) ofStream.push(outcome);
-      byStream.set(stream, ofStream);
     }
     for (const outcome of byStream.get(undefined) ?? []) this.#retryLater(outcome);
     const credit = this.isCongested ? 0 : this.#events.credit();

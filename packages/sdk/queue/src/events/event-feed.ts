@@ -128,7 +128,7 @@ export class EventFeed {
     for (const listener of this.#listeners)
       detach(
         this.#platform.timers,
-        new Promise((resolve) => resolve(listener(copyOfEvent(event)))).catch((thrown: unknown) =>
+        Promise.try(() => listener(copyOfEvent(event))).catch((thrown: unknown) =>
           this.#warn('queue.listener.failed', thrown),
         ),
       );

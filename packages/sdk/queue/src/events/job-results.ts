@@ -100,13 +100,10 @@ export class JobResults {
   /** For a `customId` it resolves at once with the job, because events are matched by partition and offset. */
   async #nextOutcome(id: string, wait: Wait): Promise<Outcome | undefined> {
     const { jobs, timers } = this.#parts;
-    const waiters = this.#waiters.get(id) ?? new Set();
-    let waiter: Waiter = () => undefined;
-    const event = new Promise<Outcome | undefined>((resolve) => {
-      waiter = resolve;
-    });
+    const waiters = this.#waiters.getOrInsert(id, new Set());
+    const { promise: event, resolve: waiter } = Promise.withResolvers<Outcome | undefined>();
     wait.wake = waiter;
-    this.#waiters.set(id, waiters.add(waiter));
+    waiters.add(waiter);
     try {
       const job = await jobs.get(id, { record: false }).catch(unknownDuringOutage);
       wait.originId ??= jobs.knownLife?.originId;

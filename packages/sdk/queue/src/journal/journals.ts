@@ -26,9 +26,7 @@ export class Journals {
   }
 
   of(queue: string): Journal {
-    const journal = this.#byQueue.get(queue) ?? this.#open(queue);
-    this.#byQueue.set(queue, journal);
-    return journal;
+    return this.#byQueue.getOrInsertComputed(queue, this.#open);
   }
 
   /** In the pool of the `Client` if there is one, because that has the prefix for which the user has rights. */

@@ -7,20 +7,19 @@ import { InvalidOptionError } from '@ottla/client-core';
 
 interface Owner {
   readonly queue: string;
-  readonly customId: string;
+  readonly customId: string | undefined;
   /** A timer that a step has set keeps its context after the job's end. */
   isRunning: boolean;
 }
 
 const owners = new AsyncLocalStorage<Owner>();
 
-/** Before Node 24, each `AsyncLocalStorage` in use slows all promises of the process. So a job without a `customId` gets no owner. */
+/** Runs the handler of a job, so that `refuseOwnId` finds the job. */
 export function runAsOwner<Result>(
   queue: string,
   customId: string | undefined,
   run: () => Promise<Result>,
 ): Promise<Result> {
-  if (customId === undefined) return run();
   const owner = { queue, customId, isRunning: true };
   return owners.run(owner, run).finally(() => {
     owner.isRunning = false;

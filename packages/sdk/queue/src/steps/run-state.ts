@@ -131,9 +131,7 @@ export class RunState {
       if (this.#signalIds.has(key)) return;
       this.#signalIds.add(key);
     }
-    const others = this.#bySubject.get(subject);
-    if (others === undefined) this.#bySubject.set(subject, [received]);
-    else others.push(received);
+    this.#bySubject.getOrInsert(subject, []).push(received);
   }
 
   begun(name: string): Begun | undefined {

@@ -90,7 +90,7 @@ export class Turn {
       this.#steps.abort(job.signal.reason, Infinity);
       this.#changed();
     });
-    const handling = new Promise((resolve) => resolve(handler())).then(
+    const handling = Promise.try(handler).then(
       (result) => {
         this.#handler.returned();
         this.#endHandler({ result });
