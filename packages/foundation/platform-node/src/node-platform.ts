@@ -34,6 +34,9 @@ export interface NodePlatformOptions {
 
 /** Creates the platform of a process. Nothing is opened or loaded before its first use. */
 export function createNodePlatform(options: NodePlatformOptions): Platform {
+  // npm only warns of `engines`. This method is new in Node 26; the version itself says little under Bun.
+  if (!('getOrInsert' in Map.prototype))
+    throw new Error(`Ottla needs Node 26 or newer, and this is ${process.version}; install a newer Node`);
   const tools = { compression: createNodeCompression(), crc32c: nodeCrc32c };
   const parts: Omit<Platform, 'rpc'> = {
     clock: nodeClock,
