@@ -10,7 +10,6 @@ export default {
   // Found at run time by name: native codecs, and tools that the scripts start.
   ignoreDependencies: [
     '@node-rs/crc32',
-    '@toondepauw/node-zstd',
     'snappy',
     'typescript-native',
     'oxlint-tsgolint',

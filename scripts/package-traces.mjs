@@ -9,7 +9,7 @@ import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
 /** These are loaded by name at their first use. */
-export const nativeCodecs = ['@node-rs/crc32', '@toondepauw/node-zstd', 'lz4-napi', 'snappy'];
+export const nativeCodecs = ['@node-rs/crc32', 'lz4-napi', 'snappy'];
 
 /** These two packages compute the paths of their own binaries. Ottla uses koffi only on Linux. */
 const processors = ['x64', 'arm64'];

@@ -2,7 +2,7 @@
  * The codecs that an application must register with KafkaJS (snappy, lz4, zstd), with `CompressionCodecs`, as users do.
  * Its type declarations do not describe codecs, so this file does.
  */
-import { Decoder as ZstdDecoder, Encoder as ZstdEncoder } from '@toondepauw/node-zstd';
+import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import kafkajs from 'kafkajs';
 import { compressFrameSync, decompressFrameSync } from 'lz4-napi';
 import { compressSync as snappyCompress, uncompressSync as snappyUncompress } from 'snappy';
@@ -15,7 +15,6 @@ interface Codec {
 /** The stream header of Java clients and kafka-python before snappy blocks. */
 const blockStreamMagic = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00]);
 const blockStreamHeaderBytes = 16;
-const zstdLevel = 3;
 
 const codec = (compress: (bytes: Buffer) => Buffer, decompress: (bytes: Buffer) => Buffer): (() => Codec) => {
   const made: Codec = {
@@ -33,10 +32,7 @@ export function registerKafkaJsCodecs(): void {
     (bytes) => compressFrameSync(bytes),
     (bytes) => decompressFrameSync(bytes),
   );
-  codecs[kafkajs.CompressionTypes.ZSTD] = codec(
-    (bytes) => new ZstdEncoder(zstdLevel).encodeSync(bytes),
-    (bytes) => new ZstdDecoder().decodeSync(bytes),
-  );
+  codecs[kafkajs.CompressionTypes.ZSTD] = codec(zstdCompressSync, zstdDecompressSync);
 }
 
 /** Raw snappy, or the stream of blocks. */

@@ -3,7 +3,7 @@
  * native context for each call, which takes longer than decoding a batch of 16 KiB.
  *
  * This uses two internals of the stream: `_handle.writeSync` and `_writeState`. If they are missing, or fail a trial, every call returns
- * `failed`, and the caller uses the public function. A test shows that each supported version of Node passes the trial.
+ * `failed`, and the caller uses the public function. A test shows that Node passes the trial.
  */
 import type { Transform } from 'node:stream';
 

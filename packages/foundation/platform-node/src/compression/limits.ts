@@ -21,21 +21,6 @@ export const ZSTD_BLOCK_BYTES_MAX: number = 128 * 1024;
  */
 export const ZSTD_WINDOW_BYTES_MAX: number = 128 * 1024 * 1024;
 
-/**
- * How far one attempt may exceed the limit. Without this, a frame with very many small blocks would need as many
- * attempts.
- */
-export const ZSTD_TRY_SLACK_BYTES: number = 4 * 1024 * 1024;
-
-/**
- * How much work may be spent on finding out whether a zstd frame fits if its block headers do not tell. The unit is the
- * output limit, in bytes read and written. A frame that needs more is refused as too large.
- */
-export const ZSTD_TRY_WORK_MAX = 8;
-
-/** The compression level of zstd, which is the default of zstd and of Kafka. */
-export const ZSTD_LEVEL = 3;
-
 /** Bytes by which the output buffer of gzip grows. */
 export const GZIP_CHUNK_BYTES: number = 64 * 1024;
 

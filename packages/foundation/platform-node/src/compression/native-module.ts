@@ -15,7 +15,7 @@ export function lazily<Value>(make: () => Value): () => Value {
   };
 }
 
-const nativeModules = ['@node-rs/crc32', '@toondepauw/node-zstd', 'lz4-napi', 'snappy'] as const;
+const nativeModules = ['@node-rs/crc32', 'lz4-napi', 'snappy'] as const;
 
 /** The native modules that are not installed. It loads none. */
 export function missingNativeModules(): string[] {

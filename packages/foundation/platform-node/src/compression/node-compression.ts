@@ -1,28 +1,18 @@
-/**
- * The compression port on Node: gzip from zlib, snappy and lz4 from native modules, and zstd from zlib or a native
- * module.
- */
+/** The compression port on Node: gzip and zstd from zlib, and snappy and lz4 from native modules. */
 import { CodecId, type Compression, CompressionError } from '@ottla/base';
-import { type BatchCodec, type Codec, copyOf, corrupt, outputBound } from './codec.ts';
+import { type BatchCodec, copyOf, corrupt, outputBound } from './codec.ts';
 import { gzip } from './gzip.ts';
 import { lz4 } from './lz4.ts';
 import { snappy } from './snappy.ts';
 import { createZstd } from './zstd.ts';
-import { zstdModule } from './zstd-module.ts';
-import { zstdOfNode } from './zstd-node.ts';
-
-/** Overrides the implementation of a codec, so that tests cover all of them. */
-export interface NodeCompressionOptions {
-  readonly zstd?: Codec;
-}
 
 /** All codecs. A native module is loaded when its codec is first used. */
-export function createNodeCompression(options: NodeCompressionOptions = {}): Compression {
+export function createNodeCompression(): Compression {
   const codecs = new Map<CodecId, BatchCodec>([
     [CodecId.gzip, gzip],
     [CodecId.snappy, snappy],
     [CodecId.lz4, lz4],
-    [CodecId.zstd, createZstd(() => options.zstd ?? zstdOfNode() ?? zstdModule)],
+    [CodecId.zstd, createZstd()],
   ]);
   return {
     compress: (codec, bytes) => (codec === CodecId.none ? bytes : find(codecs, codec).compress(bytes)),

@@ -1,6 +1,6 @@
 /**
- * Gives zstd the same results on each version of Node. The libraries differ in what they do with a second frame, a cut one, or a header
- * that disagrees with its blocks. So a library gets one whole frame at a time, and the rest is decided here.
+ * The zstd of batches. Versions of libzstd differ in what they do with a second frame, a cut one, or a header that disagrees with its
+ * blocks. So the library gets one whole frame at a time, and the rest is decided here.
  */
 import { CompressionError } from '@ottla/base';
 import { type BatchCodec, type Codec, corrupt, tooLarge, tooManyFrames } from './codec.ts';
@@ -13,13 +13,13 @@ import {
   type ZstdFrame,
   zstdOutputMax,
 } from './zstd-frame.ts';
+import { zstdOfNode } from './zstd-node.ts';
 
 /** Kafka reads through a buffer of this size. libzstd decodes a frame in one pass, without a window, if its stated size fits. */
 const kafkaBufferBytes = 16 * 1024;
 
-/** Wraps a zstd library as a `BatchCodec`. Each call of `createLibrary` must return a codec that shares no decoder with the others. */
-export function createZstd(createLibrary: () => Codec): BatchCodec {
-  const library = createLibrary();
+export function createZstd(): BatchCodec {
+  const library = zstdOfNode();
   /** By window: the powers of two from 1 KiB to 2 MiB. */
   const byWindow = new Map<number, Codec>();
   /**
@@ -29,7 +29,7 @@ export function createZstd(createLibrary: () => Codec): BatchCodec {
   const decodeInWindow = (bytes: Uint8Array, frame: ZstdFrame, outputBytesMax: number): Uint8Array => {
     const { windowBytes } = frame;
     if (windowBytes < BORROWED_OUTPUT_BYTES && Number.isInteger(Math.log2(windowBytes)) && !byWindow.has(windowBytes))
-      byWindow.set(windowBytes, createLibrary());
+      byWindow.set(windowBytes, zstdOfNode());
     const plain = frame.contentBytes === undefined ? bytes : withPlainHeader(bytes, frame, windowBytes);
     return byWindow.get(windowBytes)?.borrow?.(plain, outputBytesMax) ?? library.decompress(plain, outputBytesMax);
   };
@@ -60,8 +60,8 @@ export function createZstd(createLibrary: () => Codec): BatchCodec {
 }
 
 /**
- * Reads all that a broker of 0.7.0 has accepted on any version of Node. On Node 24 it read only the first frame, not even to its end,
- * and missed matches beyond the window. On Node 20 it missed some wrong sizes.
+ * Reads all that a broker of 0.7.0 may have stored. Depending on its zstd library, it read only the first frame, not even to its end,
+ * and missed matches beyond the window, or it missed some wrong sizes.
  */
 function decodeStored(
   library: Codec,

@@ -6,8 +6,6 @@ import { CodecId, CompressionError } from '@ottla/base';
 import { createSeededRandomness } from '@ottla/testing';
 import { describe, expect, it } from 'vitest';
 import { createNodeCompression } from '../../src/compression/node-compression.ts';
-import { zstdModule } from '../../src/compression/zstd-module.ts';
-import { zstdOfNode } from '../../src/compression/zstd-node.ts';
 
 const chance = createSeededRandomness(1);
 const outputBytesMax = 256 * 1024;
@@ -16,7 +14,7 @@ const bombs = 160;
 /** The minimum output of each bomb: a hundred times the limit. */
 const bombBytes = 100 * outputBytesMax;
 
-const compression = createNodeCompression({ zstd: zstdModule });
+const compression = createNodeCompression();
 const zeros = new Uint8Array(outputBytesMax * 2);
 
 /** Generators of one bomb each, with a random size of at least `bombBytes`. */
@@ -39,14 +37,6 @@ describe('decompression', () => {
       expect(['tooLarge', 'corrupt']).toContain(codeOf(codec, bomb, 'borrowed'));
       expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(bombBytes / 2);
     }
-  });
-
-  it("of a zstd bomb stops at its limit with Node's own codec too", () => {
-    const own = zstdOfNode();
-    if (own === undefined) return;
-    const port = createNodeCompression({ zstd: own });
-    const bomb = zstdRepeatBomb();
-    expect(() => port.decompress(CodecId.zstd, bomb, limits)).toThrow(CompressionError);
   });
 
   it('of a zstd frame with many small blocks is not refused because of their maximum size', () => {

@@ -15,15 +15,14 @@ import { readZstdFrames } from '../../src/compression/zstd-frame.ts';
 import { zstdOfNode } from '../../src/compression/zstd-node.ts';
 
 const bytesMax = 1_000_000;
-const zstd = zstdOfNode();
 const withChecksums = { contentChecksum: true, blockChecksums: true };
 const codecs: [string, Codec][] = [
   ['gzip', gzip],
   ['snappy', snappy],
   ['lz4', lz4],
   ['lz4 with checksums', { ...lz4, compress: (bytes) => compressFrameSync(Buffer.from(bytes), withChecksums) }],
+  ['zstd', zstdOfNode()],
 ];
-if (zstd !== undefined) codecs.push(['zstd', zstd]);
 
 describe.each(codecs)('%s', (_name, codec) => {
   it('decodes valid data in its kept memory on this version of Node, up to exactly its limit', () => {

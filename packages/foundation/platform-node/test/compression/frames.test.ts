@@ -6,9 +6,8 @@ import { CodecId, CompressionError } from '@ottla/base';
 import { describe, expect, it } from 'vitest';
 import { borrowLz4Frame, lz4FrameOutput } from '../../src/compression/lz4-frame.ts';
 import { createNodeCompression } from '../../src/compression/node-compression.ts';
-import { zstdModule } from '../../src/compression/zstd-module.ts';
 
-const compression = createNodeCompression({ zstd: zstdModule });
+const compression = createNodeCompression();
 const limits = { outputBytesMax: 1_000_000, ratioMax: 100_000 };
 const original = Buffer.from(Array.from({ length: 200 }, (_, index) => `line ${index % 37} of the text\n`).join(''));
 

@@ -3,11 +3,10 @@
  * the suite `beside-kafka-codecs` sends them to a real Kafka.
  */
 import { createHash } from 'node:crypto';
-import { crc32, deflateRawSync } from 'node:zlib';
+import { crc32, deflateRawSync, zstdCompressSync } from 'node:zlib';
 import { snappy } from '../../src/compression/snappy.ts';
 import { xxhash32 } from '../../src/compression/xxhash32.ts';
 import { readZstdFrames } from '../../src/compression/zstd-frame.ts';
-import { zstdModule } from '../../src/compression/zstd-module.ts';
 
 export interface UnusualFrame {
   readonly codec: 'gzip' | 'snappy' | 'lz4' | 'zstd';
@@ -235,7 +234,7 @@ function* zstdFrames(): Frames {
   const frame = (header: Part, ...blocks: Part[]): Buffer => join(littleEndian(0xfd2fb528), header, ...blocks);
   const stored = (content: Buffer, last = 1): Buffer => join(littleEndian(8 * content.length + last, 3), content);
   const blocksOf = (content: Buffer): Buffer => {
-    const bytes = join(zstdModule.compress(content));
+    const bytes = zstdCompressSync(content);
     const { blocks } = readZstdFrames(bytes)[0]!;
     return bytes.subarray(blocks[0]?.at, blocks.at(-1)?.endsAt);
   };
