@@ -1,13 +1,6 @@
 /** Opens the object store that a URL names. */
 import { fileURLToPath } from 'node:url';
-import {
-  messageOf,
-  type ObjectStore,
-  ObjectStoreError,
-  type ObjectStoreTools,
-  s3ClientToInstall,
-  systemCodeOf,
-} from '@ottla/base';
+import { messageOf, type ObjectStore, ObjectStoreError, type ObjectStoreTools, systemCodeOf } from '@ottla/base';
 import { DirectoryStore } from './directory-store.ts';
 import type { S3Parameters } from './s3-store.ts';
 
@@ -46,7 +39,7 @@ export async function openObjectStore(options: StoreOptions): Promise<ObjectStor
     throw invalid('set both remote.storage.access.key.id and remote.storage.secret.access.key, or none of them');
   const { S3Store } = await import('./s3-store.ts').catch((error: unknown) => {
     if (!systemCodeOf(error).endsWith('MODULE_NOT_FOUND')) throw error;
-    throw invalid(`an s3:// URL needs one more package (${messageOf(error)}); run npm install ${s3ClientToInstall}`);
+    throw invalid(`an s3:// URL needs one more package (${messageOf(error)}); run npm install @aws-sdk/client-s3`);
   });
   const folders = url.pathname.split('/').filter((folder) => folder !== '');
   const prefix = folders.map((folder) => `${folder}/`).join('');

@@ -53,7 +53,6 @@ export * from './ports/rpc.ts';
 export * from './ports/timers.ts';
 export * from './ports/tls.ts';
 export * from './ports/worker-pool.ts';
-export * from './s3/aws-sdk.ts';
 export * from './s3/failures.ts';
 export * from './s3/listing.ts';
 export * from './serial-queue.ts';

@@ -2,12 +2,12 @@
 import { getHeapStatistics } from 'node:v8';
 
 const mebibyte = 1024 * 1024;
-/** The young generation of Node 20 and 22. That of Node 24 has up to 192 MiB. */
+/** The part of the young generation that counts. V8 gives it several times as much on a large machine. */
 const youngBytesCounted = 48 * mebibyte;
 
 /**
  * V8's limit includes the young generation, which holds no lasting state. So beside `--max-old-space-size` it counts the
- * same in every version of Node. `flags` has those of `NODE_OPTIONS` first, because the last one applies.
+ * same on every machine. `flags` has those of `NODE_OPTIONS` first, because the last one applies.
  */
 export function heapLimitBytes(
   limitBytes: number = getHeapStatistics().heap_size_limit,

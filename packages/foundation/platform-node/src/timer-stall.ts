@@ -32,10 +32,5 @@ function probeForStall(timers: readonly ((fire: () => void) => unknown)[]): Prom
 
 /** No framework fakes this wait; `node:test` even fakes `AbortSignal.timeout`. It does not keep the process alive. */
 async function realDelay(delayMs: number): Promise<void> {
-  await (Atomics as unknown as AsyncAtomics).waitAsync(new Int32Array(new SharedArrayBuffer(4)), 0, 0, delayMs).value;
-}
-
-/** Node 20 has this function, but the types of ES2023 do not. */
-interface AsyncAtomics {
-  waitAsync(cells: Int32Array, index: number, value: number, timeoutMs: number): { readonly value: Promise<string> };
+  await Atomics.waitAsync(new Int32Array(new SharedArrayBuffer(4)), 0, 0, delayMs).value;
 }

@@ -29,7 +29,7 @@ test('a small young generation grows to 8 MiB under load, and no further', async
   const { stdout } = await promisify(execFile)(process.execPath, [...flags, '--eval', program]);
 
   const { first, largest } = JSON.parse(stdout) as Record<'first' | 'largest', number>;
-  // V8 chooses the size before the program's first line runs: 1 MiB in Node 20, and 2 MiB in Node 24.16.
+  // V8 chooses the size before the program's first line runs.
   expect(first).toBeLessThanOrEqual(2);
   expect(largest).toBe(8);
 });

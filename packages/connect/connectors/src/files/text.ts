@@ -107,11 +107,9 @@ function closingQuote(text: string, opening: number): number {
 function decoderOf(encoding: string): (bytes: Buffer) => string | undefined {
   const decoder = new TextDecoder(encoding, { fatal: true, ignoreBOM: true });
   const isWide = encoding.startsWith('utf-16');
-  // Without `stream`, some versions of Node decode Windows-1252 as Latin-1 and lose the euro sign.
-  const options = { stream: !encoding.startsWith('utf-') };
   return (bytes) => {
     try {
-      return !isWide && isAscii(bytes) ? bytes.toString('latin1') : decoder.decode(bytes, options);
+      return !isWide && isAscii(bytes) ? bytes.toString('latin1') : decoder.decode(bytes);
     } catch {
       return undefined;
     }

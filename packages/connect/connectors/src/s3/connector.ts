@@ -1,6 +1,6 @@
 /** The declaration of the S3 sink. */
 
-import { messageOf, s3ClientToInstall } from '@ottla/base';
+import { messageOf } from '@ottla/base';
 import { defineSink, type Finding, loadDriver, type PluginContext, rethrow, type SinkConnector } from '@ottla/connect';
 import type { Bucket } from './bucket.ts';
 import { type Config, problemsOf, settings, shortName } from './settings.ts';
@@ -78,7 +78,7 @@ function unusedCompression(config: Config): Finding[] {
 }
 
 async function openBucket(config: Config, context: PluginContext) {
-  const sdk = await loadDriver(s3ClientToInstall, () => import('@aws-sdk/client-s3').catch(rethrow));
+  const sdk = await loadDriver('@aws-sdk/client-s3', () => import('@aws-sdk/client-s3').catch(rethrow));
   return new (await import('./bucket.ts')).Bucket(sdk, config, context.signal);
 }
 

@@ -14,12 +14,6 @@ import { dirname, join } from 'node:path';
 import { messageOf, NetworkError } from '@ottla/base';
 import { socketPathBytesMax } from '../limits.ts';
 
-/**
- * After a `statSync` of a socket without `bigint`, Node 20 leaves symbolic links unresolved in the next imports. With pnpm or workspaces,
- * the application would then load a package twice.
- */
-const statOptions = { bigint: true, throwIfNoEntry: false } as const;
-
 const temporaryPrefix = 'ottla-socket-';
 
 /** Listens at `path`, and replaces what an earlier process has left there. Throws a `NetworkError`. */
@@ -51,18 +45,15 @@ export async function listenOnSocket(server: Server, path: string): Promise<void
 
 /** The name to pass to `net.connect` for a socket of `listenOnSocket`. Throws the error of the system. */
 export function socketNameAt(path: string): string {
-  const found = statSync(path, statOptions);
+  const found = statSync(path, { throwIfNoEntry: false });
   if (found?.isFile() === true) {
     const name = readFileSync(path, 'utf8');
     // The file outlives a killed process. Once a reboot has removed the temporary folder, any user can create one with that name.
-    if (
-      process.platform !== 'win32' &&
-      ![Number(found.uid), process.geteuid?.()].includes(lstatSync(dirname(name)).uid)
-    )
+    if (process.platform !== 'win32' && ![found.uid, process.geteuid?.()].includes(lstatSync(dirname(name)).uid))
       throw new Error(`the socket ${name} belongs to another user than ${path}; restart the application`);
     return name;
   }
-  // Node 20 would cut the path, and so connect to another socket.
+  // The error of the system, EINVAL, would not say what to do.
   if (!fits(path))
     throw new Error(`${path} is missing, or too long for a socket; reach its directory by the same path as the node`);
   return path;
@@ -84,7 +75,7 @@ async function listenElsewhere(server: Server): Promise<string> {
 
 /** Removes the temporary folder of a process that was killed. In a copy of a directory, the file names the socket of the original. */
 function removeLeftOver(path: string): void {
-  if (statSync(path, statOptions)?.isFile() !== true) return;
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return;
   const name = readFileSync(path, 'utf8');
   if (!new RegExp(`/${temporaryPrefix}\\w{6}/socket$`).test(name)) return;
   const probe = connect(name, () => probe.destroy());

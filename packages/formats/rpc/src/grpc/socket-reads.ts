@@ -17,30 +17,27 @@ import { freedReadBytesMin } from '../limits.ts';
 /** RFC 9113, section 4.1. */
 const frameHeaderBytes = 9;
 
-/** Node 20 has no `transfer`. */
-type ReadBuffer = ArrayBufferLike & { transfer?(bytes: number): unknown };
-
 /** Bun and Deno have their own HTTP/2, which may use a buffer again. */
-const canFree = 'transfer' in ArrayBuffer.prototype && !('Bun' in globalThis) && !('Deno' in globalThis);
+const canFree = !('Bun' in globalThis) && !('Deno' in globalThis);
 
 /** For each buffer, the position before which all payloads are copied. All streams share it. */
-const copiedEnds = new WeakMap<ReadBuffer, number>();
+const copiedEnds = new WeakMap<ArrayBufferLike, number>();
 
 /** The reads of one HTTP/2 stream. */
 export class SocketReads {
   /** The buffer that this stream has completed. It meets condition 1, and waits for condition 2. */
-  #completed: ReadBuffer | undefined;
+  #completed: ArrayBuffer | undefined;
 
   /** Call it for each chunk of the stream, in order. The caller must keep no view of the chunk. */
   copied({ buffer, byteOffset, length }: Uint8Array): void {
     if (!canFree) return;
-    if (this.#completed !== buffer) this.#completed?.transfer?.(0);
+    if (this.#completed !== buffer) this.#completed?.transfer(0);
     this.#completed = undefined;
     if (buffer.byteLength < freedReadBytesMin) return;
     const gapBytes = byteOffset - (copiedEnds.get(buffer) ?? 0);
     if (gapBytes > frameHeaderBytes) return;
     const end = byteOffset + length;
-    if (buffer.byteLength - end <= frameHeaderBytes) this.#completed = buffer;
+    if (buffer.byteLength - end <= frameHeaderBytes) this.#completed = buffer as ArrayBuffer;
     else copiedEnds.set(buffer, end);
   }
 }

@@ -1,4 +1,4 @@
-/** After `statSync` of a socket without `bigint`, Node 20 stops resolving symbolic links, and so would load a linked package twice. */
+/** Node must still resolve symbolic links after `statSync` of a socket. Otherwise it would load a linked package twice. */
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { createServer } from 'node:net';

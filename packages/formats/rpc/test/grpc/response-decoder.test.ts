@@ -1,4 +1,4 @@
-/** Socket reads are freed, but never while a stream or Node still needs them. Node 20 frees none. */
+/** Socket reads are freed, but never while a stream or Node still needs them. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { connect as connectTls, createServer } from 'node:tls';
@@ -11,7 +11,6 @@ import { ResponseDecoder } from '../../src/grpc/response-decoder.ts';
 import { createGrpcNetwork } from '../../src/index.ts';
 import { clock, timers } from '../real-ports.ts';
 
-const canFree = 'transfer' in ArrayBuffer.prototype;
 const host = '127.0.0.1';
 const messageBytesMax = 1_000_000;
 
@@ -192,18 +191,14 @@ it.each(['plain text', 'TLS'])('interleaved requests reach a server intact in %s
   expect(await Promise.all([1, 2, 3].map(isEchoed))).toEqual([true, true, true]);
 });
 
-// Node 20 cannot free a buffer. CI also runs this file on newer lines.
-it.each(canFree ? ['plain text', 'TLS'] : [])(
-  'the reads of two interleaved calls are freed in %s',
-  async (protocol) => {
-    const channel = await openChannel(protocol);
-    const transfer = vi.spyOn(ArrayBuffer.prototype as unknown as { transfer(): unknown }, 'transfer');
-    onTestFinished(() => transfer.mockRestore());
+it.each(['plain text', 'TLS'])('the reads of two interleaved calls are freed in %s', async (protocol) => {
+  const channel = await openChannel(protocol);
+  const transfer = vi.spyOn(ArrayBuffer.prototype, 'transfer');
+  onTestFinished(() => transfer.mockRestore());
 
-    expect(await Promise.all([receive(channel, 1), receive(channel, 2)])).toEqual([true, true]);
+  expect(await Promise.all([receive(channel, 1), receive(channel, 2)])).toEqual([true, true]);
 
-    // A read has at most 64 KiB.
-    const readsMin = Buffer.concat([1, 2].flatMap(messagesOf)).length / 65_536;
-    expect(transfer.mock.calls.length).toBeGreaterThan(readsMin / 2);
-  },
-);
+  // A read has at most 64 KiB.
+  const readsMin = Buffer.concat([1, 2].flatMap(messagesOf)).length / 65_536;
+  expect(transfer.mock.calls.length).toBeGreaterThan(readsMin / 2);
+});

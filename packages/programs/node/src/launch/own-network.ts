@@ -65,9 +65,7 @@ export class OwnNetwork {
       unary: (method, request, options) => inner.unary(method, request, options),
       open: (method, handler, options) => {
         const opener = new AsyncResource('OttlaCall');
-        // On Node 20, `enterWith` in a job's handler would stay on a resource that is used again, and reach later jobs.
-        const run = (callback: () => void): void =>
-          opener.runInAsyncScope(() => new AsyncResource('OttlaCallback').runInAsyncScope(callback));
+        const run = (callback: () => void): void => opener.runInAsyncScope(callback);
         const stream = inner.open(
           method,
           {

@@ -61,8 +61,7 @@ export function reasonOf(error: unknown): string {
 
 /** Unlike curl, Node.js ignores the proxy in the environment unless it is told to use it. */
 function proxyAdvice(): string {
-  const { env, allowedNodeEnvironmentFlags } = process;
+  const { env } = process;
   if (!(env['HTTPS_PROXY'] || env['https_proxy'])) return '';
-  const isUsed = env['NODE_USE_ENV_PROXY'] === '1' && allowedNodeEnvironmentFlags.has('--use-env-proxy');
-  return isUsed ? '' : '; to use HTTPS_PROXY, set NODE_USE_ENV_PROXY=1, which needs Node.js 22.21, 24.5 or newer';
+  return env['NODE_USE_ENV_PROXY'] === '1' ? '' : '; to use HTTPS_PROXY, set NODE_USE_ENV_PROXY=1';
 }

@@ -26,7 +26,7 @@ export function brokerCount(settings: NodeSettings, resources: Resources, stayin
   return Math.max(Math.min(Math.floor(fitting), brokersPerHostMax), Math.max(0, ...staying) + 1);
 }
 
-/** Node 20 counts the cores on which the process may run, but ignores a quota such as that of `docker run --cpus`. */
+/** Node counts the cores on which the process may run, but can miss a quota of cgroup v1, such as that of `docker run --cpus`. */
 export function grantedCores(): number {
   return Math.min(availableParallelism(), quotaCores());
 }

@@ -257,16 +257,14 @@ test('if the provider is unreachable, the log explains how to use HTTPS_PROXY', 
   expect(log.text).toContain('set NODE_USE_ENV_PROXY=1');
 });
 
-const supportsProxies = process.allowedNodeEnvironmentFlags.has('--use-env-proxy');
-
-test('a provider with a private CA is reached through HTTPS_PROXY, if Node supports proxies', async () => {
+test('a provider with a private CA is reached through HTTPS_PROXY', async () => {
   const { tunnels } = await startProxy();
   vi.stubEnv('NODE_USE_ENV_PROXY', '1');
   await using proxied = await startNode({ memory: true, settings });
 
   const response = await fetch(`http://127.0.0.1:${proxied.ports.http}/console/sign-in/start`, { method: 'POST' });
 
-  expect([response.status, tunnels]).toEqual([200, supportsProxies ? [issuer] : []]);
+  expect([response.status, tunnels]).toEqual([200, [issuer]]);
 }, 60_000);
 
 test.each([

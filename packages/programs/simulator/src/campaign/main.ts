@@ -27,10 +27,9 @@ const scenarioSubject = (name: string): Subject => ({
   },
 });
 
-/** 100 nodes share one heap. Without the last flag, which needs Node 24, V8 collects all of it again and again. */
+/** 100 nodes share one heap. Without the last flag, V8 collects all of it again and again. */
 const scaleFlags = (seed: number): string[] => [
-  ...['--max-old-space-size=8192', '--max-semi-space-size=256'],
-  ...(Number.parseInt(process.versions.node, 10) >= 24 ? ['--external-memory-accounted-in-global-limit'] : []),
+  ...['--max-old-space-size=8192', '--max-semi-space-size=256', '--external-memory-accounted-in-global-limit'],
   ...['packages/programs/simulator/dist/main.js', '--scenario', 'scale', '--seed', String(seed)],
 ];
 const scale: Subject = {

@@ -292,7 +292,7 @@ export class Sender {
     this.#accumulator.release(queue, batch);
     // After a failed attempt, its request may still be in the socket's queue: then the garbage collector frees the memory.
     if (batch.attempts === 0) batch.builder.release();
-    // On Node 20, a spread with further fields is slow, and this runs for each batch.
+    // A spread with further fields is slower, and this runs for each batch.
     const { topic, partition } = batch;
     batch.stored(
       { topic, partition, baseOffset: result.baseOffset, logAppendTimeMs: result.logAppendTimeMs },
