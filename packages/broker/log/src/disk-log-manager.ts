@@ -191,8 +191,7 @@ class DiskLogManager implements LogManager {
       await backgroundStep(this.#shared.ports);
       // The process may have been killed after it created the partition's directory and before the name was durable.
       const syncTopic = (): Promise<void> => files.syncDirectory(topicDirectory(directory, one.topicId));
-      const topicSync = topicSyncs.get(one.topicId) ?? this.#waitingForFiles(syncTopic);
-      topicSyncs.set(one.topicId, topicSync);
+      const topicSync = topicSyncs.getOrInsertComputed(one.topicId, () => this.#waitingForFiles(syncTopic));
       await this.#openFound(one, { topicSync, lastStop: cleanStop.take(keyOf(one)) });
     });
     for (const name of shortSegments) await this.logs.get(directoryOf(name))?.noteShortSegment(fileNameOf(name));

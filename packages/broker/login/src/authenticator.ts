@@ -201,14 +201,9 @@ export class Authenticator {
       this.#verified.set(ofConnection, nearby);
       return nearby;
     }
-    let checking = this.#checking.get(ofHost);
-    if (checking === undefined) {
-      checking = this.#verify(request, scheme, value, [ofHost, ofConnection]).finally(() =>
-        this.#checking.delete(ofHost),
-      );
-      this.#checking.set(ofHost, checking);
-    }
-    return checking;
+    return this.#checking.getOrInsertComputed(ofHost, () =>
+      this.#verify(request, scheme, value, [ofHost, ofConnection]).finally(() => this.#checking.delete(ofHost)),
+    );
   }
 
   async #verify(client: Client, scheme: string, value: string, keys: readonly string[]): Promise<LoginResult> {

@@ -9,9 +9,7 @@ export class HashQueue {
 
   run<Result>(host: string, hash: () => Promise<Result>): Promise<Result> {
     return new Promise((resolve, reject) => {
-      const ofHost = this.#waiting.get(host) ?? [];
-      ofHost.push(() => Promise.resolve().then(hash).then(resolve, reject));
-      this.#waiting.set(host, ofHost);
+      this.#waiting.getOrInsert(host, []).push(() => Promise.resolve().then(hash).then(resolve, reject));
       if (!this.#isRunning) void this.#work();
     });
   }

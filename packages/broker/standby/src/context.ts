@@ -68,16 +68,6 @@ export function enterPhase(
   return changeSite(context, version, { kind: 'enter', phase, nowMs: Math.floor(context.clock.wallMs()), ...options });
 }
 
-export function grouped<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, Item[]> {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return groups;
-}
-
 /** Like `Promise.all`, but it rejects only when no task runs any more. A divergence needs the operator, so no transient error hides it. */
 export async function allEnded<Result>(tasks: readonly Promise<Result>[]): Promise<Result[]> {
   for (const result of await Promise.allSettled(tasks))

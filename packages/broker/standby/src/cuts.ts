@@ -2,11 +2,10 @@
 import type { TopicId } from '@ottla/base';
 import type { MetadataRecord, PointRanges, StandbyState } from '@ottla/metadata-core';
 import type { SiteCut } from '@ottla/rpc';
-import { grouped } from './context.ts';
 import { ifChanged } from './followed-metadata.ts';
 
 export function cutsByTopic(cuts: readonly SiteCut[]): Map<TopicId, SiteCut[]> {
-  return grouped(cuts, ({ topicId }) => topicId as TopicId);
+  return Map.groupBy(cuts, ({ topicId }) => topicId as TopicId);
 }
 
 /** The cut of one partition, without leader or epochs (-1). It is empty if the point lacks that partition. */

@@ -156,16 +156,15 @@ export class SiteClient {
     const { secret, tls } = this.#current();
     const { host, port } = address;
     const name = hostAndPort(host, port);
-    const channel =
-      this.#channels.get(name) ??
+    const channel = this.#channels.getOrInsertComputed(name, () =>
       this.#context.rpc.channel({
         host,
         port,
         tls,
         messageBytesMax: siteMessageBytesMax,
         silenceMsMax: siteSilenceMsMax,
-      });
-    this.#channels.set(name, channel);
+      }),
+    );
     return new Promise((resolve, reject) => {
       if (deadlineMs === siteCallMsMax) this.#longCallRejecters.add(reject);
       const failed = (error: unknown): void => {

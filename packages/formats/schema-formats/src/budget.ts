@@ -47,6 +47,6 @@ export class PairMap<Key, Value> {
   }
 
   set(first: Key, second: Key, value: Value): void {
-    this.#values.set(first, (this.#values.get(first) ?? new Map<Key, Value>()).set(second, value));
+    this.#values.getOrInsertComputed(first, () => new Map()).set(second, value);
   }
 }

@@ -35,8 +35,7 @@ export class SerialQueues<Key> {
 
   /** Runs `work` when all earlier tasks of this key have ended. */
   async run<Result>(key: Key, work: () => Promise<Result>): Promise<Result> {
-    const queue = this.#queues.get(key) ?? new SerialQueue();
-    this.#queues.set(key, queue);
+    const queue = this.#queues.getOrInsertComputed(key, () => new SerialQueue());
     try {
       return await queue.run(work);
     } finally {

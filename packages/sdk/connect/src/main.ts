@@ -70,8 +70,7 @@ const loggedWarnings = new WeakMap<Logger, Warn>();
  */
 export function warn(context: PluginContext, message: string, waitingTopic?: string): () => void {
   if (context.warn !== undefined) return context.warn(message, waitingTopic);
-  const logged = loggedWarnings.get(context.logger) ?? warningsIn(context.logger, undefined);
-  loggedWarnings.set(context.logger, logged);
+  const logged = loggedWarnings.getOrInsertComputed(context.logger, () => warningsIn(context.logger, undefined));
   return logged(message);
 }
 

@@ -37,13 +37,11 @@ export class KeyTurn {
     this.writer = writer;
     this.#platform = link.connection.platform;
     this.#name = `${link.name} ${nameOfKey(key)}`;
-    this.#lines = linesOf.get(link) ?? new Map<string, KeyTurn[]>();
-    linesOf.set(link, this.#lines);
+    this.#lines = linesOf.getOrInsertComputed(link, () => new Map());
   }
 
   async run<Result>(work: () => Promise<Result>): Promise<Result> {
-    const line = this.#lines.get(this.#name) ?? [];
-    this.#lines.set(this.#name, line);
+    const line = this.#lines.getOrInsert(this.#name, []);
     if (line.push(this) === 1) this.#promote();
     try {
       await this.#waitIn(line);

@@ -11,16 +11,14 @@ export class Loaded<Key, Value> {
 
   /** Concurrent calls share one load. A failure is not kept. */
   load(key: Key, load: () => Promise<Value>): Promise<void> {
-    const loading =
-      this.#loading.get(key) ??
+    return this.#loading.getOrInsertComputed(key, () =>
       load()
         .then((value) => {
           const [oldest] = this.#values.keys();
           if (this.#values.size >= cachedSchemasMax && oldest !== undefined) this.#values.delete(oldest);
           this.#values.set(key, value);
         })
-        .finally(() => this.#loading.delete(key));
-    this.#loading.set(key, loading);
-    return loading;
+        .finally(() => this.#loading.delete(key)),
+    );
   }
 }

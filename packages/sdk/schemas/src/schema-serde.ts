@@ -95,9 +95,7 @@ export class SchemaSerde<Value> implements Serde<Value | null> {
       refuseOtherCluster(options);
       return this;
     }
-    const bound = this.#byClient.get(client) ?? this.withRegistry(new SchemaRegistry({ client }));
-    this.#byClient.set(client, bound);
-    return bound;
+    return this.#byClient.getOrInsertComputed(client, () => this.withRegistry(new SchemaRegistry({ client })));
   }
 
   loadToSerialize(

@@ -17,7 +17,7 @@ export class MemberRights {
     const right = `${host} ${operation} ${resource.kind} ${resource.name}`;
     if (this.#allowed.get(principal)?.has(right) === true) return true;
     if (!decide()) return false;
-    this.#allowed.set(principal, (this.#allowed.get(principal) ?? new Set<string>()).add(right));
+    this.#allowed.getOrInsertComputed(principal, () => new Set()).add(right);
     this.#chars += right.length;
     if (this.#chars > memberRightsCharsMax) this.forget();
     return true;

@@ -6,7 +6,7 @@ export class OpenTransactions {
   readonly #groupIds = new Map<number, Set<string>>();
 
   note(producerId: number, groupId: string): void {
-    this.#groupIds.set(producerId, (this.#groupIds.get(producerId) ?? new Set<string>()).add(groupId));
+    this.#groupIds.getOrInsertComputed(producerId, () => new Set()).add(groupId);
   }
 
   /** Commits or drops the pending offsets of the transaction. */

@@ -28,10 +28,9 @@ export class GroupStreams {
 
   /** Adds a member. Returns the epoch of its previous stream, if there was one. */
   enter(member: StreamedMember): number | undefined {
-    const members = this.#groups.get(member.groupId) ?? new Map<string, StreamedMember>();
+    const members = this.#groups.getOrInsertComputed(member.groupId, () => new Map());
     const previous = members.get(member.memberId);
     members.set(member.memberId, member);
-    this.#groups.set(member.groupId, members);
     previous?.replaced();
     return previous?.epoch;
   }

@@ -30,9 +30,7 @@ async function listOffsets(call: KafkaCall, request: ListOffsetsRequest): Promis
     const { partitionIndex, timestamp } = item;
     const isAsked = !isRepeated && questionOf(timestamp, call.version) !== undefined;
     const result = (isAsked ? results.next().value : undefined) ?? (isRepeated ? askedTwice : unsupported);
-    const partitions = topics.get(name) ?? [];
-    partitions.push(response(call.version, partitionIndex, result));
-    topics.set(name, partitions);
+    topics.getOrInsert(name, []).push(response(call.version, partitionIndex, result));
   }
   return { topics: [...topics].map(([name, partitions]) => ({ name, partitions })) };
 }
@@ -49,8 +47,7 @@ function questionsOf({ topics }: ListOffsetsRequest): readonly Question[] {
   const questions: Question[] = [];
   const byTopic = new Map<string, Map<number, Question>>();
   for (const { name, partitions } of topics) {
-    const known = byTopic.get(name) ?? new Map<number, Question>();
-    byTopic.set(name, known);
+    const known = byTopic.getOrInsertComputed(name, () => new Map());
     for (const item of partitions) {
       const before = known.get(item.partitionIndex);
       if (before === undefined) {

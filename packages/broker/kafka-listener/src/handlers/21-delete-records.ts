@@ -13,9 +13,8 @@ export const deleteRecordsHandler: ApiHandler = defineHandler(deleteRecordsApi, 
 async function deleteRecords(call: KafkaCall, request: DeleteRecordsRequest): Promise<DeleteRecordsResponse> {
   const wanted = new Map<string, Map<number, number>>();
   for (const { name, partitions } of request.topics) {
-    const offsets = wanted.get(name) ?? new Map<number, number>();
+    const offsets = wanted.getOrInsertComputed(name, () => new Map());
     for (const { partitionIndex, offset } of partitions) offsets.set(partitionIndex, offset);
-    wanted.set(name, offsets);
   }
   for (const [name, offsets] of wanted) if (offsets.size === 0) wanted.delete(name);
   const requested = [...wanted].flatMap(([name, offsets]) =>

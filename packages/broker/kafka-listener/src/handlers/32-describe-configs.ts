@@ -85,13 +85,12 @@ async function describeConfigs(call: KafkaCall, request: DescribeConfigsRequest)
         return { type, name, names: configurationKeys ?? undefined };
       });
     for (const { type, name, outcome, configs } of listener.services.configs.describe(caller, requested, known)) {
-      const bytes =
-        encoded.get(configs) ??
+      const bytes = encoded.getOrInsertComputed(configs, () =>
         encodedConfigs(
           configs.map((config) => configResult(version, request, config)),
           version,
-        );
-      encoded.set(configs, bytes);
+        ),
+      );
       const errorMessage = messageOrNull(outcome) ?? '';
       results.push({ errorCode: outcome.code, errorMessage, resourceType: type, resourceName: name, configs: bytes });
     }

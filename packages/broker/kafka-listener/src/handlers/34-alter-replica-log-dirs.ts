@@ -24,7 +24,7 @@ function alterDirectories(
     for (const { name, partitions } of topics) {
       for (const index of partitions) {
         const code = listener.services.cluster.alterReplicaDirectory(caller, { topic: name, index }, path);
-        codes.set(name, (codes.get(name) ?? new Map<number, number>()).set(index, code));
+        codes.getOrInsertComputed(name, () => new Map()).set(index, code);
       }
     }
   }

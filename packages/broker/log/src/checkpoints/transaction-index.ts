@@ -111,9 +111,9 @@ export async function abortedOf(core: LogCore, segment: Segment): Promise<readon
 const rebuilding = new WeakMap<Segment, Promise<readonly AbortedTransaction[]>>();
 
 function rebuilt(core: LogCore, segment: Segment): Promise<readonly AbortedTransaction[]> {
-  const running = rebuilding.get(segment) ?? rebuild(core, segment).finally(() => rebuilding.delete(segment));
-  rebuilding.set(segment, running);
-  return running;
+  return rebuilding.getOrInsertComputed(segment, () =>
+    rebuild(core, segment).finally(() => rebuilding.delete(segment)),
+  );
 }
 
 async function rebuild(core: LogCore, segment: Segment): Promise<readonly AbortedTransaction[]> {

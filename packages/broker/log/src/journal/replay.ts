@@ -119,15 +119,8 @@ function damaged(path: string): JournalError {
 }
 
 function bySegment(entries: readonly JournalEntry[]): Map<string, JournalEntry[]> {
-  const segments = new Map<string, JournalEntry[]>();
   const decoder = new TextDecoder('latin1');
-  for (const entry of entries) {
-    const name = decoder.decode(entry.name);
-    const known = segments.get(name);
-    if (known === undefined) segments.set(name, [entry]);
-    else known.push(entry);
-  }
-  return segments;
+  return Map.groupBy(entries, ({ name }) => decoder.decode(name));
 }
 
 /** Writes the entries to their segment and syncs it. A missing segment is skipped: it was deleted after they were written. */

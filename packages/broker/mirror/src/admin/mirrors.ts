@@ -65,8 +65,7 @@ export class Mirrors implements MirrorAdministration {
       this.#syncs.delete(name);
     }
     for (const name of mirrors.keys()) {
-      const sync = this.#syncs.get(name) ?? new MirrorSync(this.#context, name);
-      this.#syncs.set(name, sync);
+      const sync = this.#syncs.getOrInsertComputed(name, () => new MirrorSync(this.#context, name));
       sync.follow();
     }
   }

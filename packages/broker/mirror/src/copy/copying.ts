@@ -121,8 +121,7 @@ export class Copying {
     }
     const copied = topicsOfMirror(image, mirror.name).filter(({ mirror }) => mirror.phase === 'copying');
     const leaders = new Set(copied.flatMap(({ partitions }) => partitions.map(({ leader }) => leader)));
-    const fetcher = this.#fetchers.get(mirror.name) ?? new MirrorFetcher(this.#context, mirror);
-    this.#fetchers.set(mirror.name, fetcher);
+    const fetcher = this.#fetchers.getOrInsertComputed(mirror.name, () => new MirrorFetcher(this.#context, mirror));
     const peerIds = [...leaders].filter((id) => id >= 0 && id !== this.#context.nodeId);
     fetcher.assign(new Set(own), peerIds);
   }

@@ -17,9 +17,8 @@ async function changePhases(context: CopyContext, copiers: readonly PartitionCop
     if (copier.pendingStop !== undefined) stopping.push(copier);
     const report = seal(context, copier);
     if (report === undefined) continue;
-    const reports = reportsByMirror.get(copier.link) ?? [];
+    const reports = reportsByMirror.getOrInsert(copier.link, []);
     if (reports.length < reportsPerCommandMax) reports.push(report);
-    reportsByMirror.set(copier.link, reports);
   }
   for (const [link, reports] of reportsByMirror)
     await context.metadata.submit({ kind: 'changeMirror', link, change: { kind: 'advance', reports } });

@@ -117,10 +117,10 @@ export class MirrorFetcher {
       );
       return;
     }
-    const loop =
-      this.#loops.get(found.leaderId) ??
-      new FetchLoop(this.#context, { client, rate: this.#rate, lostRoute: this.#lostRoute }, found.leaderId);
-    this.#loops.set(found.leaderId, loop);
+    const loop = this.#loops.getOrInsertComputed(
+      found.leaderId,
+      () => new FetchLoop(this.#context, { client, rate: this.#rate, lostRoute: this.#lostRoute }, found.leaderId),
+    );
     if (this.#routes.get(copier) !== loop) this.#routes.get(copier)?.remove(copier);
     this.#routes.set(copier, loop);
     loop.add(copier, found.leaderEpoch);

@@ -51,7 +51,7 @@ export function copiedGroups(mirror: MirrorState, topics: ReadonlySet<string>): 
   for (const key of noted(mirror, Note.offsets)) {
     const topic = key.slice(0, key.indexOf(':'));
     const groupId = key.slice(topic.length + 1);
-    if (topics.has(topic)) groups.set(groupId, (groups.get(groupId) ?? new Set<string>()).add(topic));
+    if (topics.has(topic)) groups.getOrInsertComputed(groupId, () => new Set()).add(topic);
   }
   return groups;
 }

@@ -74,9 +74,8 @@ export function planTopics(
   const skips = new Map<string, { name: string; reason: string; topics: string[] }>();
   for (const topic of source.filter(({ name }) => followed.has(name))) {
     for (const [name, reason] of planTopic(planning, topic) ?? []) {
-      const skip = skips.get(name + reason) ?? { name, reason, topics: [] };
+      const skip = skips.getOrInsert(name + reason, { name, reason, topics: [] });
       skip.topics.push(topic.name);
-      skips.set(name + reason, skip);
     }
   }
   for (const { name, reason, topics } of skips.values())

@@ -82,7 +82,7 @@ async function listGroups(source: SourceClient): Promise<{ listings: Map<string,
       return;
     }
     for (const { groupId, protocolType, groupState } of response.groups)
-      listings.set(groupId, [...(listings.get(groupId) ?? []), { nodeId, protocolType, groupState }]);
+      listings.getOrInsert(groupId, []).push({ nodeId, protocolType, groupState });
   });
   return { listings, notices: problems.map((problem) => blocker('group', '', problem)) };
 }

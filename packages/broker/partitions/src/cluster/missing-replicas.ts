@@ -16,8 +16,7 @@ export class MissingReplicas {
       if (after === undefined || !wasComplete(after, nodeId)) continue;
       const log = logs.get(topicId, index);
       if (log !== undefined && log.damage?.mayLackRecords !== true) continue;
-      const known = this.#partitions.get(topicId) ?? new Map<PartitionIndex, string>();
-      this.#partitions.set(topicId, known.set(index, topicName));
+      this.#partitions.getOrInsertComputed(topicId, () => new Map()).set(index, topicName);
     }
   }
 
@@ -55,9 +54,7 @@ export function missingOnlyReplicas(
     if (after?.replicas.length !== 1 || after.replicas[0] !== nodeId) continue;
     if (logs.get(topicId, index) !== undefined) continue;
     if (logs.offline.some((log) => log.topicId === topicId && log.partition === index)) continue;
-    const indexes = missing.get(topicName) ?? [];
-    indexes.push(index);
-    missing.set(topicName, indexes);
+    missing.getOrInsert(topicName, []).push(index);
   }
   return missing;
 }

@@ -26,9 +26,7 @@ export class Readiness {
           resolve(false);
         },
       };
-      const waiters = this.#waiters.get(topicId) ?? new Set();
-      waiters.add(waiter);
-      this.#waiters.set(topicId, waiters);
+      this.#waiters.getOrInsertComputed(topicId, () => new Set()).add(waiter);
       this.#waiting.enter(waiter);
     });
   }

@@ -62,8 +62,7 @@ function mostImportant(entries: Entry[]): Entry[] {
 function byTopic(entries: readonly Entry[]): ReportedTopic[] {
   const topics = new Map<TopicId, { topicId: TopicId; partitions: number[]; bytes: number[]; damaged: number[] }>();
   for (const { topicId, partition, sizeBytes, isDamaged } of entries) {
-    const topic = topics.get(topicId) ?? { topicId, partitions: [], bytes: [], damaged: [] };
-    topics.set(topicId, topic);
+    const topic = topics.getOrInsert(topicId, { topicId, partitions: [], bytes: [], damaged: [] });
     topic.partitions.push(partition);
     topic.bytes.push(sizeBytes);
     if (isDamaged) topic.damaged.push(partition);

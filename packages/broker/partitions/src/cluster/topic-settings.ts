@@ -159,8 +159,6 @@ function rememberedConfigs(defaults: NodeDefaults): (image: MetadataImage, topic
     if (configs !== image.configs || byOwnValues.size >= resolvedConfigsMax) byOwnValues.clear();
     configs = image.configs;
     const own = configOf(image, { type: ConfigResourceType.topic, name });
-    const config = byOwnValues.get(own) ?? resolveTopicConfig(image, name, defaults);
-    byOwnValues.set(own, config);
-    return config;
+    return byOwnValues.getOrInsertComputed(own, () => resolveTopicConfig(image, name, defaults));
   };
 }

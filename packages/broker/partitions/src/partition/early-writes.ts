@@ -14,9 +14,7 @@ export class EarlyWrites {
   note(topicId: TopicId, index: number, batch: Uint8Array): void {
     if (batch.length < batchHeaderBytes || batchProducerId(batch, 0) < 0) return;
     const key = `${topicId}:${index}`;
-    const headers = this.#headers.get(key) ?? [];
-    headers.push(batch.slice(0, batchHeaderBytes));
-    this.#headers.set(key, headers);
+    this.#headers.getOrInsert(key, []).push(batch.slice(0, batchHeaderBytes));
     this.#count += 1;
     if (this.#count > earlyWritesMax) this.#forgetOldest();
   }

@@ -34,8 +34,7 @@ export class MoveThrottle {
     }: Readonly<Record<'bytes' | 'bytesPerSecond' | 'followerBytesPerSecond' | 'nowMs', number>>,
   ): void {
     const backlogBytes = this.#credits.spend(partition, follower, bytes, nowMs);
-    const theirs = this.#followers.get(follower) ?? new Pace(moveThrottleSlackMs);
-    this.#followers.set(follower, theirs);
+    const theirs = this.#followers.getOrInsertComputed(follower, () => new Pace(moveThrottleSlackMs));
     theirs.record(backlogBytes, followerBytesPerSecond, nowMs);
     this.#own.record(backlogBytes, bytesPerSecond, nowMs);
   }

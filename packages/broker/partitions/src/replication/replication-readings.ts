@@ -67,10 +67,9 @@ function largestLags(partitions: PartitionTable, nowMs: number): ReadonlyMap<Bro
   const found = new Map<BrokerId, Lag>();
   for (const { replicas, state } of partitions) {
     for (const { follower, records, sinceMs } of replicas?.lags(state.replicas) ?? []) {
-      const largest = found.get(follower) ?? { records: 0, seconds: 0 };
+      const largest = found.getOrInsert(follower, { records: 0, seconds: 0 });
       largest.records = Math.max(largest.records, records);
       if (records > 0) largest.seconds = Math.max(largest.seconds, (nowMs - sinceMs) / 1000);
-      found.set(follower, largest);
     }
   }
   return found;

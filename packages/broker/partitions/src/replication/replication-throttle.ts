@@ -98,7 +98,7 @@ export class ReplicationThrottle {
   #moveRate(broker: BrokerId = this.#options.nodeId): number {
     const { image, defaults } = this.#options;
     const rate = (): number => balancerSettings(image(), defaults).bytesPerSecond * hostShareOf(image(), broker);
-    return cached(this.#rates, `balancer ${broker}`, rate);
+    return this.#rates.getOrInsertComputed(`balancer ${broker}`, rate);
   }
 
   #limitsOf(partition: ThrottledPartition, follower: BrokerId): readonly Limit[] {
@@ -118,16 +118,18 @@ export class ReplicationThrottle {
   /** The rate of a broker if its replica of the partition is throttled; otherwise infinite. */
   #rateOf({ topicName: topic, index }: ThrottledPartition, side: ReplicationSide, node: NodeDefaults): number {
     const { image } = this.#options;
-    const rate = cached(this.#rates, `${side} ${node.brokerId}`, () => throttledRateOf(image(), side, node));
+    const rate = this.#rates.getOrInsertComputed(`${side} ${node.brokerId}`, () =>
+      throttledRateOf(image(), side, node),
+    );
     if (rate === Number.POSITIVE_INFINITY) return rate;
-    const replicas = cached(this.#replicas, `${side} ${topic}`, () =>
+    const replicas = this.#replicas.getOrInsertComputed(`${side} ${topic}`, () =>
       throttledReplicasOf(image(), side, { topic, node }),
     );
     return isThrottled(replicas, index, node.brokerId) ? rate : Number.POSITIVE_INFINITY;
   }
 
   #windowOf(follower: BrokerId): RateWindow {
-    return cached(this.#followers, follower, () => new RateWindow(shape));
+    return this.#followers.getOrInsertComputed(follower, () => new RateWindow(shape));
   }
 }
 
@@ -136,14 +138,6 @@ export class ReplicationThrottle {
  */
 function isThrottledMove({ state }: ThrottledPartition, limits: readonly Limit[]): boolean {
   return limits.length > 0 && state.reassignment !== undefined;
-}
-
-function cached<Key, Value>(values: Map<Key, Value>, key: Key, make: () => Value): Value {
-  const found = values.get(key);
-  if (found !== undefined) return found;
-  const made = make();
-  values.set(key, made);
-  return made;
 }
 
 const shape = { samples: replicaThrottleSamples, sampleMs: replicaThrottleSampleMs };

@@ -144,9 +144,8 @@ export class ClusterService {
     const topics = new Map<string, { index: number; sizeBytes: number; lagOffsets: number }[]>();
     for (const { topicName, index, log, highWatermark } of this.#context.partitions) {
       if (wanted !== undefined && !(wanted.get(topicName)?.includes(index) ?? false)) continue;
-      const partitions = topics.get(topicName) ?? [];
+      const partitions = topics.getOrInsert(topicName, []);
       partitions.push({ index, sizeBytes: log.sizeBytes, lagOffsets: Math.max(0, highWatermark - log.endOffset) });
-      topics.set(topicName, partitions);
     }
     return {
       error: ErrorCode.NONE,

@@ -200,8 +200,7 @@ export class ConfigsService {
     if (topicByName(image, name) === undefined) return failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     const own = configOf(image, { type: ConfigResourceType.topic, name });
     const key = JSON.stringify([...own]);
-    const description = known.get(key) ?? this.#effectiveTopicConfigs(own);
-    known.set(key, description);
+    const description = known.getOrInsertComputed(key, () => this.#effectiveTopicConfigs(own));
     return { ok: true, reply: description };
   }
 

@@ -322,13 +322,7 @@ function partsOf(
   keyOf: (topic: TopicReference) => string,
 ): readonly (readonly TopicReference[])[] {
   if (topics.length <= topicsDeletedPerCommandMax) return [topics];
-  const byKey = new Map<string, TopicReference[]>();
-  for (const topic of topics) {
-    const key = keyOf(topic);
-    const known = byKey.get(key);
-    if (known === undefined) byKey.set(key, [topic]);
-    else known.push(topic);
-  }
+  const byKey = Map.groupBy(topics, keyOf);
   const parts: TopicReference[][] = [[]];
   for (const same of byKey.values()) {
     if ((parts.at(-1)?.length ?? 0) >= topicsDeletedPerCommandMax) parts.push([]);

@@ -99,10 +99,6 @@ export class CoordinatorRuntime<Input, Reply, Message = never> {
   }
 
   #coordinatorOf(partition: Partition): CoordinatorPartition<Input, Reply, Message> {
-    const known = this.#coordinators.get(partition);
-    if (known !== undefined) return known;
-    const coordinator = new CoordinatorPartition(partition, this.#context);
-    this.#coordinators.set(partition, coordinator);
-    return coordinator;
+    return this.#coordinators.getOrInsertComputed(partition, () => new CoordinatorPartition(partition, this.#context));
   }
 }

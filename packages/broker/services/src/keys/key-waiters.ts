@@ -21,8 +21,8 @@ export class KeyWaiters implements ReadWaiter {
   /** Calls `wake` at each event until the wait is cancelled. A wake may be spurious, but never happens during this call. */
   add(index: KeyIndex, event: number | 'transaction', waiter: KeyWaiter): Cancel {
     const { partition } = this.#indexed;
-    const waiters = this.#waiters.get(event) ?? new Set();
-    this.#waiters.set(event, waiters.add(waiter));
+    const waiters = this.#waiters.getOrInsertComputed(event, () => new Set());
+    waiters.add(waiter);
     index.onRow ??= (hash) => this.#wake(hash);
     partition.watch(this);
     if (index.needsAdvance) this.#scan();

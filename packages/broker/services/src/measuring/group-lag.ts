@@ -131,9 +131,7 @@ export class GroupLagMetrics {
         if (topicByName(this.#context.metadata.image(), committed.topic) !== undefined) this.#failures += 1;
         continue;
       }
-      const led = byLeader.get(leader) ?? [];
-      led.push(committed);
-      byLeader.set(leader, led);
+      byLeader.getOrInsert(leader, []).push(committed);
     }
     const lags = await Promise.all(
       [...byLeader].map(async ([leader, offsets]) => {

@@ -75,14 +75,13 @@ export class Scheduler implements HostedCoordinator {
   /** Schedules a step for this schedule now. If one is running, it may have read the old state, so another follows it. */
   #scheduleStep(path: string): void {
     if (this.#isStopped) return;
-    const entry: ScheduleEntry = this.#entries.get(path) ?? {
+    const entry: ScheduleEntry = this.#entries.getOrInsertComputed(path, () => ({
       path,
       steps: repeat(this.#timers, untilWoken, () =>
         this.#step(entry).catch((error: unknown) => this.#stepFailed(path, error)),
       ),
       writtenMs: undefined,
-    };
-    this.#entries.set(path, entry);
+    }));
     entry.steps.reschedule(0);
   }
 

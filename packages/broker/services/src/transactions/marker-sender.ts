@@ -72,9 +72,7 @@ async function attempt(
   for (const { topic, partition } of markers.partitions) {
     const state = topicByName(metadata.image(), topic)?.partitions[partition];
     if (state === undefined) continue;
-    const led = byLeader.get(state.leader) ?? [];
-    led.push({ topic, partition, leaderEpoch: state.leaderEpoch });
-    byLeader.set(state.leader, led);
+    byLeader.getOrInsert(state.leader, []).push({ topic, partition, leaderEpoch: state.leaderEpoch });
   }
   const unwritten = [...byLeader].map(async ([leader, partitions]) => {
     const request = { ...markers, coordinatorEpoch, partitions };

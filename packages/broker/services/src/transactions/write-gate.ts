@@ -108,10 +108,9 @@ export class WriteGate {
     const verification = { partition, writer, leaderEpoch, waiting: [], code: tryAgain, isOutdated: false, passes: 0 };
     this.#setVerifications(partition, producerId, [...this.#verificationsOf(partition, producerId), verification]);
     const key = `${producerId} ${producerEpoch} ${verifyOnly} ${transactionalId}`;
-    const unsent = this.#unsent.get(key) ?? [];
+    const unsent = this.#unsent.getOrInsert(key, []);
     if (unsent.length === 0) this.#context.soon(() => void this.#askCoordinator(key, writer));
     unsent.push(verification);
-    this.#unsent.set(key, unsent);
     return verification;
   }
 

@@ -9,7 +9,7 @@ import { type BrokerId, randomHex, type TopicId } from '@ottla/base';
 import type { MetadataRecord, SitePhase, StandbyChange, StandbyState } from '@ottla/metadata-core';
 import { wholeMetadata } from '@ottla/metadata-core';
 import { peerStandbyService, type SiteCut, type SiteLack, type SiteNode } from '@ottla/rpc';
-import { allEnded, changeSite, DivergenceError, enterPhase, grouped, type StandbyContext } from '../context.ts';
+import { allEnded, changeSite, DivergenceError, enterPhase, type StandbyContext } from '../context.ts';
 import { pagesOf } from '../followed-metadata.ts';
 
 interface ReachOptions {
@@ -78,7 +78,7 @@ export class Round {
     const { metadata, peers, randomness } = this.context;
     const { topics } = metadata.image();
     const attempt = randomHex(randomness);
-    const byLeader = grouped(all, ({ topicId, partition }): BrokerId => {
+    const byLeader = Map.groupBy(all, ({ topicId, partition }): BrokerId => {
       const topic = topics.get(topicId as TopicId);
       const leader = topic?.partitions[partition]?.leader;
       if (leader !== undefined && leader >= 0) return leader;

@@ -8,7 +8,7 @@
 import { Budget, messageOf, type NetworkAddress, SerialQueue, type TopicId, wait } from '@ottla/base';
 import type { Partition } from '@ottla/partitions';
 import type { ReachCutsRequest, ReachCutsResponse, SiteCut, SiteLack } from '@ottla/rpc';
-import { allEnded, currentSite, DivergenceError, grouped, type StandbyContext } from '../context.ts';
+import { allEnded, currentSite, DivergenceError, type StandbyContext } from '../context.ts';
 import { concurrentCutsMax, progressMs } from '../limits.ts';
 import type { SiteClient } from '../site-client.ts';
 import { Copier } from './copier.ts';
@@ -118,7 +118,7 @@ export class LeaderWork {
       // A full volume gets space only from these deletions.
       await allEnded(logs.map((led) => turns.use(1, () => led.followStart(freesSpace))));
       await allEnded(
-        [...grouped(logs, ({ cut }) => cut.leaderId)].map(async ([leaderId, group]) => {
+        [...Map.groupBy(logs, ({ cut }) => cut.leaderId)].map(async ([leaderId, group]) => {
           await this.#copier.copy(addressOf(leaderId), group);
         }),
       );

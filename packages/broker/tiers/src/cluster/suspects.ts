@@ -13,7 +13,7 @@ export class Suspects {
   readonly byFolder: Map<string, Set<number>> = new Map();
 
   add(folder: string, nonces: Iterable<number>): void {
-    for (const nonce of nonces) this.byFolder.set(folder, (this.byFolder.get(folder) ?? new Set<number>()).add(nonce));
+    for (const nonce of nonces) this.byFolder.getOrInsertComputed(folder, () => new Set()).add(nonce);
   }
 
   /** A bounded list to publish in the bucket's next claim. It has the suspects found last, whose records a log most likely still has. */

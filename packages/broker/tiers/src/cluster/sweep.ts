@@ -99,7 +99,7 @@ class Sweep {
   }
 
   #keep(folder: string, manifest: string): void {
-    if (manifest !== '') this.#roots.set(folder, (this.#roots.get(folder) ?? new Set<string>()).add(manifest));
+    if (manifest !== '') this.#roots.getOrInsertComputed(folder, () => new Set()).add(manifest);
   }
 
   /** Lists the objects of all partitions, and discards those that `judgeObject` finds to be garbage. */

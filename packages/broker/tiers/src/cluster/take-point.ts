@@ -198,7 +198,7 @@ async function awaitUploads(
       if (cut.startOffset >= cut.endOffset || manifests.has(cut)) continue;
       const leader = image.topics.get(cut.topicId as TopicId)?.partitions[cut.partition]?.leader;
       if (leader === undefined) throw new Error('a topic was deleted before its upload');
-      if (byLeader.get(leader)?.push(cut) === undefined) byLeader.set(leader, [cut]);
+      byLeader.getOrInsert(leader, []).push(cut);
     }
     let obstacle: string | undefined;
     const asked = [...byLeader].map(async ([leader, led]) => {

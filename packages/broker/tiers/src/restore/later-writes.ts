@@ -57,9 +57,7 @@ async function laterPartitions(
   const found = new Map<string, LaterPartition>();
   const entryOf = (topicId: TopicId, partition: number): LaterPartition => {
     const folder = partitionFolder(topicId, partition);
-    const entry = found.get(folder) ?? { topicId, partition, manifests: [], pointsEnd: 0 };
-    found.set(folder, entry);
-    return entry;
+    return found.getOrInsert(folder, { topicId, partition, manifests: [], pointsEnd: 0 });
   };
   for await (const key of bucket.keys('topics/')) {
     const object = key.includes('/manifests/') ? parsePartitionKey(key) : undefined;

@@ -173,7 +173,7 @@ export class Member {
             secrets: () => this.#secretsOf(wanted),
             changed: () => this.#changed(),
             usesTopic: (topic) => {
-              this.#topics.set(name, (this.#topics.get(name) ?? new Set<string>()).add(topic));
+              this.#topics.getOrInsertComputed(name, () => new Set()).add(topic);
               this.#changed();
             },
           });

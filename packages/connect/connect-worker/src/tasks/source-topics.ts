@@ -81,7 +81,7 @@ export class SourceTopics {
     const described = await findTopic(runtime.admin, topic);
     // The check takes the id later if the node does not know the new topic yet.
     this.#recordTopicId(topic, described?.topicId ?? '', record.topic);
-    this.#used.set(topic, (this.#used.get(topic) ?? new Set<string>()).add(record.topic));
+    this.#used.getOrInsertComputed(topic, () => new Set()).add(record.topic);
     events.usesTopic(pipeline.scrubber.text(topic));
   }
 

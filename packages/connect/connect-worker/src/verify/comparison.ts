@@ -102,14 +102,13 @@ export class Comparison {
           const [name, key, values, isPartial, ...position] = JSON.parse(line) as Line;
           const id = `${name}\0${key}`;
           if (!isWanted(id)) continue;
-          const state = states.get(id) ?? {
+          const state = states.getOrInsert(id, {
             row: null,
             version: null,
             isPartial: false,
             position: [],
             isMatched: false,
-          };
-          states.set(id, state);
+          });
           if (side === 'table') state.row = values;
           else {
             advance(state, values, isPartial, position);

@@ -124,9 +124,7 @@ export class HttpSink implements DirectSink {
         const key = bytesOf(record.key);
         name = this.#separatesKeys ? key.toString() : partitionOfKey(key, count);
       }
-      const sequence = sequences.get(name) ?? [];
-      sequences.set(name, sequence);
-      sequence.push(record);
+      sequences.getOrInsert(name, []).push(record);
     }
     return sequences.values();
   }

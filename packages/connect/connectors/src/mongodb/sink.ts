@@ -43,8 +43,7 @@ export async function startSink(config: SinkConfig, context: SinkContext): Promi
       const byCollection = new Map<string, Write[]>();
       for (const record of records) {
         const name = config['topic.override'][`${record.topic}.collection`] || config.collection || record.topic;
-        const list = byCollection.get(name) ?? [];
-        byCollection.set(name, list);
+        const list = byCollection.getOrInsert(name, []);
         try {
           list.push(...writes.of(record));
         } catch (thrown) {

@@ -245,8 +245,7 @@ export class MySql implements Database {
     });
     if (shown === undefined) return undefined;
     for (const [, isRepeated, index, , column] of shown)
-      if (Number(isRepeated) === 0 && column !== rowEnd)
-        indexes.set(String(index), [...(indexes.get(String(index)) ?? []), String(column)]);
+      if (Number(isRepeated) === 0 && column !== rowEnd) indexes.getOrInsert(String(index), []).push(String(column));
     const uniqueKeys = [...indexes.values()];
     // Without a primary key, the server takes a unique index of required columns.
     const isRequired = (part: string): boolean => columns.some((one) => one.name === part && !one.isOptional);

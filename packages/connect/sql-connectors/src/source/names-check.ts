@@ -51,8 +51,7 @@ export function clashesOf(
   const owners = new Map<string, TableName>();
   return tables.flatMap((table) => {
     const topic = topicOf(table);
-    const owner = owners.get(topic) ?? table;
-    owners.set(topic, owner);
+    const owner = owners.getOrInsert(topic, table);
     if (owner.schema === table.schema && owner.name === table.name) return [];
     const message = `${fullName(owner)} and ${fullName(table)} have the same topic, ${topic}. ${advice}`;
     return { level: 'error', message };

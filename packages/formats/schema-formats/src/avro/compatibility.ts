@@ -114,7 +114,7 @@ class Comparison {
           ? [`name ${simpleName(branch.name)}`, ...branch.aliases.map((alias) => `alias ${alias}`)]
           : ['unnamed'];
       this.#budget.spend(keys.length);
-      for (const key of keys) if (index.get(key)?.push(branch) === undefined) index.set(key, [branch]);
+      for (const key of keys) index.getOrInsert(key, []).push(branch);
     }
     this.#branches.set(union, index);
     return index;

@@ -105,9 +105,7 @@ class Printer {
   }
 
   #message(head: string, message: MessageNode): string {
-    const members = new Map<Declaration | undefined, FieldNode[]>();
-    for (const field of this.#sorted(message.fields, byNumber))
-      if (members.get(field.oneof)?.push(field) === undefined) members.set(field.oneof, [field]);
+    const members = Map.groupBy(this.#sorted(message.fields, byNumber), ({ oneof }) => oneof);
     const oneofs = [...members].flatMap(([oneof, fields]) =>
       oneof === undefined
         ? []
@@ -177,9 +175,8 @@ class Printer {
     for (const node of nodes) {
       const name = this.#name(node.extendee);
       const key = this.#normalizing === undefined ? node : name;
-      const entry = merged.get(key) ?? { name, fields: [] };
+      const entry = merged.getOrInsert(key, { name, fields: [] });
       for (const field of node.fields) entry.fields.push(field);
-      merged.set(key, entry);
     }
     return Array.from(merged.values(), ({ name, fields }) =>
       block(`extend ${name}`, [this.#sorted(fields, byNumber).map((field) => this.#field(field))]),

@@ -49,7 +49,7 @@ export abstract class OttlaError<Code extends string = string> extends PortableE
  * instances of `Error`.
  */
 export function isError(thrown: unknown): thrown is Error {
-  return thrown instanceof Error || Object.prototype.toString.call(thrown) === '[object Error]';
+  return thrown instanceof Error || Error.isError(thrown);
 }
 
 /** The message of any thrown value. */

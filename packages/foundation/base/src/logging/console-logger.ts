@@ -25,8 +25,7 @@ export function createConsoleLogger({ nowMs, print }: ConsoleLoggerOptions): Log
   const report = (event: string, fields: LogFields = {}): void => {
     const key = JSON.stringify([event, ...subjects.map((name) => fields[name])]);
     if (repeated.size >= warningsRememberedMax && !repeated.has(key)) repeated.clear();
-    const repeater = repeated.get(key) ?? new ThrottledRepeater(printIntervalsMs);
-    repeated.set(key, repeater);
+    const repeater = repeated.getOrInsertComputed(key, () => new ThrottledRepeater(printIntervalsMs));
     if (repeater.happened(nowMs()) !== undefined) print(textOf(event, fields));
   };
   return { ...silentLogger, warn: report, error: report };

@@ -63,10 +63,10 @@ export class ThrottledLog {
   #faultOf(key: string, nowMs: number, graceMs: number): Fault {
     for (const [other, { lastMs }] of this.#faults) if (nowMs - lastMs > faultExpiryMs) this.#faults.delete(other);
     const name = this.#faults.has(key) || this.#faults.size < faultsTrackedMax ? key : allOthers;
-    const known = this.#faults.get(name);
-    if (known !== undefined) return known;
-    const fault: Fault = { repeater: new ThrottledRepeater(), lastMs: nowMs, warnsAtMs: nowMs + graceMs };
-    this.#faults.set(name, fault);
-    return fault;
+    return this.#faults.getOrInsertComputed(name, () => ({
+      repeater: new ThrottledRepeater(),
+      lastMs: nowMs,
+      warnsAtMs: nowMs + graceMs,
+    }));
   }
 }

@@ -18,8 +18,7 @@ export function partitionsText(partitions: readonly NamedPartition[]): string {
 
 /** `partitions 1, 4 of orders, partition 0 of payments`. */
 export function partitionsByTopicText(partitions: readonly NamedPartition[]): string {
-  const topics = new Map<string, NamedPartition[]>();
-  for (const partition of partitions) topics.set(partition.topic, [...(topics.get(partition.topic) ?? []), partition]);
+  const topics = Map.groupBy(partitions, ({ topic }) => topic);
   const named = [...topics.values()].slice(0, namedMax).map(partitionsText).join(', ');
   return topics.size > namedMax ? `${named} and partitions of ${topics.size - namedMax} more topics` : named;
 }

@@ -45,9 +45,7 @@ export async function lockDirectory(directory: string, allowsNativeCalls: boolea
 /** The real paths that this process has locked or is locking. A hot reload loads this module again, and must still find them. */
 function heldHere(): Set<string> {
   const sets = weakMapOfAllCopies<object, Set<string>>('lockedDirectories');
-  const lockPaths = sets.get(globalThis) ?? new Set();
-  sets.set(globalThis, lockPaths);
-  return lockPaths;
+  return sets.getOrInsertComputed(globalThis, () => new Set());
 }
 
 async function hold(lock: KernelLock, directory: string, lockPath: string): Promise<DirectoryLock> {

@@ -185,10 +185,9 @@ class NodeFileSystem implements FileSystem {
 
   /** Concurrent queries about one volume share a `statfs` call, because each call wakes two threads and a node makes several per second. */
   private spaceOf(path: string): Promise<VolumeSpace> {
-    const reading =
-      this.spaceReadings.get(path) ?? scheduled(() => volumeSpace(path)).finally(() => this.spaceReadings.delete(path));
-    this.spaceReadings.set(path, reading);
-    return reading;
+    return this.spaceReadings.getOrInsertComputed(path, () =>
+      scheduled(() => volumeSpace(path)).finally(() => this.spaceReadings.delete(path)),
+    );
   }
 }
 

@@ -76,9 +76,8 @@ class MemoryFileSystem implements FileSystem {
   async makeDirectory(path: string): Promise<void> {
     let directory = this.root;
     for (const name of partsOf(path)) {
-      const next: Node = directory.entries.get(name) ?? { kind: 'directory', entries: new Map() };
+      const next: Node = directory.entries.getOrInsertComputed(name, () => ({ kind: 'directory', entries: new Map() }));
       if (next.kind === 'file') throw new FileSystemError('alreadyExists', path, `${path}: ${name} is a file`);
-      directory.entries.set(name, next);
       directory = next;
     }
   }

@@ -18,8 +18,7 @@ export function createMemoryKeyValueStores(): KeyValueStores {
     async open(path) {
       if (open.has(path)) throw new KeyValueStoreError('locked', `the store ${path} is open already`);
       open.add(path);
-      const content = contents.get(path) ?? new Map<string, Uint8Array>();
-      contents.set(path, content);
+      const content = contents.getOrInsertComputed(path, () => new Map());
       return new MemoryKeyValueStore(content, () => open.delete(path));
     },
   };

@@ -19,8 +19,7 @@ export function serveTasks(tasks: readonly WorkerTask<never, object>[], lazyTask
   const tools: TaskTools = { compression: createNodeCompression(), crc32c: nodeCrc32c };
   const loaded = new Map<string, ReturnType<LazyTask['load']>>();
   const runLazy = async (task: LazyTask, input: object): Promise<TaskResult> => {
-    const loading = loaded.get(task.name) ?? task.load();
-    loaded.set(task.name, loading);
+    const loading = loaded.getOrInsertComputed(task.name, () => task.load());
     const run = await loading;
     port.postMessage('loaded');
     return { output: await run(input as never, tools) };

@@ -116,11 +116,7 @@ function subsetCrash(pending: PendingUnits, subset: number): CrashChoice {
 function repeatable(make: () => CrashChoice): CrashChoice {
   const source = make();
   const choices = new Map<string, number>();
-  const once = (key: string, draw: () => number): number => {
-    const choice = choices.get(key) ?? draw();
-    choices.set(key, choice);
-    return choice;
-  };
+  const once = (key: string, draw: () => number): number => choices.getOrInsertComputed(key, draw);
   return {
     name: (index) => once(`name ${index}`, () => Number(source.name(index))) === 1,
     size: (inode: InodeId, versions) => once(`size ${inode}`, () => source.size(inode, versions)),

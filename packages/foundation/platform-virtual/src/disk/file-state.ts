@@ -138,9 +138,7 @@ export class FileState {
     for (let sector = first; sector <= last; sector += 1) {
       const start = (sector - first) * sectorBytes;
       const version = { sequence, bytes: copy.subarray(start, start + sectorBytes), forgotten: false };
-      const versions = this.sectors.get(sector);
-      if (versions === undefined) this.sectors.set(sector, [version]);
-      else versions.push(version);
+      this.sectors.getOrInsert(sector, []).push(version);
     }
   }
 

@@ -95,8 +95,7 @@ function apply(names: Names, change: NameChange): void {
     return;
   }
   if (change.kind === 'rename') forget(names, change);
-  const into = names.get(change.to.directory) ?? new Map<string, InodeId>();
-  names.set(change.to.directory, into.set(change.to.name, change.inode));
+  names.getOrInsertComputed(change.to.directory, () => new Map()).set(change.to.name, change.inode);
 }
 
 /**

@@ -80,8 +80,7 @@ export class VirtualKeyValueStores implements KeyValueStores {
   afterBatches(count: number): VirtualKeyValueStores {
     const states = new Map<string, StoreState>();
     for (const { path, operations } of this.written.slice(0, count)) {
-      const state = states.get(path) ?? emptyState();
-      states.set(path, state);
+      const state = states.getOrInsertComputed(path, emptyState);
       state.durable.apply(operations);
       state.seen.apply(operations);
     }
@@ -106,8 +105,7 @@ export class VirtualKeyValueStores implements KeyValueStores {
     if (this.openPaths.has(path))
       throw new KeyValueStoreError('locked', `cannot open the store ${path}: it is open already`);
     this.openPaths.add(path);
-    const state = this.states.get(path) ?? emptyState();
-    this.states.set(path, state);
+    const state = this.states.getOrInsertComputed(path, emptyState);
     return new VirtualStore(path, state, {
       isDead: () => this.dead,
       closed: () => void this.openPaths.delete(path),

@@ -101,7 +101,7 @@ export function livingRpc(rpc: RpcNetwork): ProcessRpc {
       listen: (options, registrations) =>
         life.guard(
           rpc.listen(options, registrations).then((listener) => {
-            listeners.set(life, (listeners.get(life) ?? new Set()).add(listener));
+            listeners.getOrInsertComputed(life, () => new Set()).add(listener);
             return listener;
           }),
         ),

@@ -117,9 +117,7 @@ export class RpcLinks {
     const { faults, timers, nowMs, delayMs } = this.#options;
     const link = `${from} ${to}`;
     if (faults.isStalled(from, to)) {
-      const events = this.#heldEvents.get(link) ?? [];
-      events.push(event);
-      this.#heldEvents.set(link, events);
+      this.#heldEvents.getOrInsert(link, []).push(event);
       return;
     }
     if (delayMs === undefined) {
@@ -164,8 +162,8 @@ export class RpcLinks {
     options: RpcChannelOptions,
     { from, life }: Pick<CallRoute, 'from' | 'life'>,
   ): RpcChannel {
-    const channels = this.#channels.get(life) ?? new Set();
-    this.#channels.set(life, channels.add(channel));
+    const channels = this.#channels.getOrInsertComputed(life, () => new Set());
+    channels.add(channel);
     const to = this.#options.hostAt?.(options) ?? options.host;
     const route: CallRoute = { from, to, life, silenceMsMax: options.silenceMsMax ?? silenceMsDefault };
     const open: RpcChannel['open'] = (method, handler, callOptions = {}) => {

@@ -62,8 +62,7 @@ export class Draft {
     const isOfTarget = given === 'noRoom' && (reason === 'rack' || reason === 'topic');
     const cause = isOfTarget && broker.isSuspect ? 'suspect' : given;
     const key = `${cause} ${reason} ${broker.id}`;
-    const obstacle = this.#obstacles.get(key) ?? { cause, reason, broker, count: 0, named: [] };
-    this.#obstacles.set(key, obstacle);
+    const obstacle = this.#obstacles.getOrInsert(key, { cause, reason, broker, count: 0, named: [] });
     if (partition === undefined) return;
     obstacle.count += 1;
     if (obstacle.named.length < obstaclePartitionsNamedMax)

@@ -29,7 +29,7 @@ export function measuredVolumes(
   const byHost = new Map<BrokerId, KnownDisk[]>();
   for (const [id, disk] of disks) {
     const host = hostOf(image, id);
-    if (disk.freeBytes >= 0 && isActive(image.brokers.get(id))) byHost.set(host, [...(byHost.get(host) ?? []), disk]);
+    if (disk.freeBytes >= 0 && isActive(image.brokers.get(id))) byHost.getOrInsert(host, []).push(disk);
   }
   const volumes = new Map<BrokerId, Volume>();
   for (const reports of byHost.values()) {

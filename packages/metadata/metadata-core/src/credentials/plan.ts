@@ -32,7 +32,7 @@ export function planAlterCredentials(
   let count = image.credentials.size;
   const isTooLong = command.changes.length > itemsPerCommandMax;
   const budget = new HeapBudget(image, context);
-  const users = [...byUser(command.changes)].map(([user, changes]) => {
+  const users = [...Map.groupBy(command.changes, ({ user }) => user)].map(([user, changes]) => {
     const added = changes.filter((change) => change.kind === 'set' && !image.credentials.has(keyOf(change))).length;
     const problem =
       featureLevelRefusal ??
@@ -62,16 +62,6 @@ function pairedDeletions(
     .filter((mechanism) => changes.every((change) => change.mechanism !== mechanism))
     .filter((mechanism) => image.credentials.get(credentialKey({ user, mechanism }))?.isPaired === true)
     .map((mechanism) => ({ kind: 'credentialDeleted', user, mechanism }));
-}
-
-function byUser(changes: readonly CredentialChange[]): Map<string, CredentialChange[]> {
-  const users = new Map<string, CredentialChange[]>();
-  for (const change of changes) {
-    const those = users.get(change.user);
-    if (those === undefined) users.set(change.user, [change]);
-    else those.push(change);
-  }
-  return users;
 }
 
 function keyOf(change: CredentialChange): string {

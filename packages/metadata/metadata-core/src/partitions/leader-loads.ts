@@ -145,10 +145,9 @@ class MoveGraph {
   }
 
   #add(choice: LeaderChoice): void {
-    const edges = this.#edges.get(choice.leader) ?? new Map<BrokerId, Set<LeaderChoice>>();
-    this.#edges.set(choice.leader, edges);
+    const edges = this.#edges.getOrInsertComputed(choice.leader, () => new Map());
     for (const to of choice.candidates)
-      if (to !== choice.leader) edges.set(to, (edges.get(to) ?? new Set<LeaderChoice>()).add(choice));
+      if (to !== choice.leader) edges.getOrInsertComputed(to, () => new Set()).add(choice);
   }
 
   #remove(choice: LeaderChoice): void {

@@ -62,21 +62,14 @@ function pick(candidates: readonly BrokerRegistration[], count: number): BrokerI
 }
 
 function alternatingRacks(brokers: readonly BrokerRegistration[]): BrokerRegistration[] {
-  const racks = new Map<string, BrokerRegistration[]>();
-  for (const broker of alternatingHosts(brokers)) {
-    const rack = broker.rack ?? '';
-    racks.set(rack, [...(racks.get(rack) ?? []), broker]);
-  }
+  const racks = Map.groupBy(alternatingHosts(brokers), ({ rack }) => rack ?? '');
   const rows = [...racks].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, members]) => members);
   return interleaved(rows);
 }
 
 function alternatingHosts(brokers: readonly BrokerRegistration[]): BrokerRegistration[] {
-  const hosts = new Map<BrokerId, BrokerRegistration[]>();
-  for (const broker of [...brokers].sort((a, b) => a.id - b.id)) {
-    const host = hostOfBroker(broker);
-    hosts.set(host, [...(hosts.get(host) ?? []), broker]);
-  }
+  const byId = brokers.toSorted((a, b) => a.id - b.id);
+  const hosts = Map.groupBy(byId, hostOfBroker);
   return interleaved([...hosts.values()]);
 }
 

@@ -120,8 +120,7 @@ function returnToPreferred({ choices, totals, preferences, limit, hasOutage }: S
     // Without an outage, a broker may lead all that prefer it, however many.
     // Its returns wait only while it also leads for a broker that is out of sync.
     const countMax = Math.max(limit, totals.of(id), hasOutage ? 0 : preferences.of(id));
-    const target = targets.get(id) ?? { countMax, cancellable: [] };
-    targets.set(id, target);
+    const target = targets.getOrInsert(id, { countMax, cancellable: [] });
     if (choice.state.placedByHand !== true) target.cancellable.push(choice);
   }
   for (const choice of returns) moveLeader(choice, preferredOf(choice.state));

@@ -41,8 +41,7 @@ export function rebalance(layouts: readonly TopicLayout[], brokers: RebalanceBro
   const byFactor = new Map<number, Scope>();
   const topics = layouts.map((layout) => {
     const factor = layout[0]?.length ?? 0;
-    const alike = byFactor.get(factor) ?? newScope([cluster]);
-    byFactor.set(factor, alike);
+    const alike = byFactor.getOrInsertComputed(factor, () => newScope([cluster]));
     return topicScope(layout, [alike, cluster]);
   });
   const { ids } = brokers;

@@ -85,8 +85,7 @@ export class AclIndex {
 
   /** Adds the rule of an ACL, or removes it. */
   #set(key: string, acl: Acl, rule: Rule | undefined): void {
-    const rules = this.#types.get(acl.resourceType) ?? noRules();
-    this.#types.set(acl.resourceType, rules);
+    const rules = this.#types.getOrInsertComputed(acl.resourceType, noRules);
     const byName = acl.pattern === AclPattern.literal ? rules.literal : rules.prefixed;
     const ofName = byName.get(acl.resourceName) ?? new Map<string, Map<string, Rule>>();
     for (const byPrincipal of [ofName, rules.all]) {

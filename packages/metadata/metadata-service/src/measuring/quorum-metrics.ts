@@ -150,8 +150,7 @@ function declareCounts(metrics: Metrics, member: Member): void {
     for (const [at, value] of [counts.snapshotsWritten, counts.snapshotsSent, counts.snapshotsInstalled].entries())
       kinds[at]?.(value);
     for (const [id, value] of counts.dropsByPeer) {
-      const count = peers.get(id) ?? growth(drops, { node: String(id) });
-      peers.set(id, count);
+      const count = peers.getOrInsertComputed(id, () => growth(drops, { node: String(id) }));
       count(value);
     }
   });

@@ -128,9 +128,7 @@ export class SessionClock {
 
   #put(id: SessionId, deadlineMs: number): void {
     const slot = slotOf(deadlineMs);
-    const ids = this.#slots.get(slot);
-    if (ids === undefined) this.#slots.set(slot, [id]);
-    else ids.push(id);
+    this.#slots.getOrInsert(slot, []).push(id);
   }
 }
 

@@ -105,7 +105,7 @@ function decodeInto(reading: Reading, meaning: KeyMeaning, fields: Uint8Array): 
       return entry !== undefined;
     }
     case 'piece':
-      addToList(reading.pieces, meaning.slot, { offset: meaning.offset, bytes: fields.byteLength });
+      reading.pieces.getOrInsert(meaning.slot, []).push({ offset: meaning.offset, bytes: fields.byteLength });
       return true;
     case 'unknown':
       return false;
@@ -114,7 +114,7 @@ function decodeInto(reading: Reading, meaning: KeyMeaning, fields: Uint8Array): 
 
 /** Only pieces in the slot of the current snapshot matter. */
 function noteBroken(reading: Reading, meaning: KeyMeaning): void {
-  if (meaning.kind === 'piece') addToList(reading.brokenPieces, meaning.slot, meaning.offset);
+  if (meaning.kind === 'piece') reading.brokenPieces.getOrInsert(meaning.slot, []).push(meaning.offset);
   else reading.damages.push(brokenPhrase(meaning));
 }
 
@@ -176,10 +176,4 @@ function checkedSnapshot(reading: Reading, state: LogState, bootstrap: Bootstrap
   if (state.first > snapshot.index + 1)
     damages.push(`the log begins at ${state.first}, behind the snapshot's end at ${snapshot.index}`);
   return snapshot;
-}
-
-function addToList<Value>(lists: Map<number, Value[]>, key: number, value: Value): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [value]);
-  else list.push(value);
 }

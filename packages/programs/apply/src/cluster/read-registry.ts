@@ -61,9 +61,7 @@ export class SchemaFinder {
   }
 
   versionOf(schema: WantedSchema): Promise<number | undefined> {
-    const version = this.#versions.get(schema) ?? this.#lookUp(schema);
-    this.#versions.set(schema, version);
-    return version;
+    return this.#versions.getOrInsertComputed(schema, () => this.#lookUp(schema));
   }
 
   /** The schema with a number in each reference. Undefined while one of the referenced schemas is not registered. */

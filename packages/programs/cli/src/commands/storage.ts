@@ -71,8 +71,7 @@ async function status(topic: string | undefined, flags: ClientFlags): Promise<vo
 }
 
 function printTopics(flags: ClientFlags, partitions: readonly PartitionStorage[]): void {
-  const topics = new Map<string, PartitionStorage[]>();
-  for (const one of partitions) if (topics.get(one.topic)?.push(one) === undefined) topics.set(one.topic, [one]);
+  const topics = Map.groupBy(partitions, ({ topic }) => topic);
   const sum = (own: readonly PartitionStorage[], field: 'localBytes' | 'remoteBytes' | 'pendingBytes'): string =>
     sizeText(own.reduce((bytes, one) => bytes + one[field], 0));
   print<PartitionStorage[]>(flags, [...topics.values()], {

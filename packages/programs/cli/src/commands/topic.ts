@@ -213,7 +213,7 @@ function reportUnknown({ name, partitions }: TopicDescription): void {
   for (const { partition, unknownBecause } of partitions) {
     if (unknownBecause === undefined) continue;
     const reason = unknownBecause.replaceAll(`${name}-${partition}`, 'it');
-    byReason.set(reason, [...(byReason.get(reason) ?? []), { topic: name, partition }]);
+    byReason.getOrInsert(reason, []).push({ topic: name, partition });
   }
   for (const [reason, partitions] of byReason)
     notice(`${partitionsText(partitions)} cannot be described fully: ${reason}`);

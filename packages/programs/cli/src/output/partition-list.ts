@@ -14,12 +14,7 @@ export function brokersText(nodeIds: readonly number[]): string {
 export function byBrokers(
   partitions: readonly UnreachablePartition[],
 ): ReadonlyMap<string, readonly UnreachablePartition[]> {
-  const groups = new Map<string, UnreachablePartition[]>();
-  for (const one of partitions) {
-    const key = one.nodeIds.join();
-    groups.set(key, [...(groups.get(key) ?? []), one]);
-  }
-  return groups;
+  return Map.groupBy(partitions, ({ nodeIds }) => nodeIds.join());
 }
 
 /** The replicas that have all records. */

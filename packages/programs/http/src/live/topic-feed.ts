@@ -82,11 +82,10 @@ export class TopicFeed implements ReaderSource {
       reader.fail(new HttpError(503, `topic ${this.topic} has too many new readers or logins on this node; try again`));
       return;
     }
-    const reads = this.#callers.get(name) ?? new IndexReads(this.#owner.node, caller, this);
+    const reads = this.#callers.getOrInsertComputed(name, () => new IndexReads(this.#owner.node, caller, this));
     reads.readers.add(reader);
-    this.#callers.set(name, reads);
     this.#callerOf.set(reader, reads);
-    this.#byKey.set(reader.terms.key, (this.#byKey.get(reader.terms.key) ?? new Set<LiveReader>()).add(reader));
+    this.#byKey.getOrInsertComputed(reader.terms.key, () => new Set()).add(reader);
     this.#openings += 1;
     this.#started ??= this.#start(reads);
     await this.#started;

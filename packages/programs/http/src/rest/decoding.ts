@@ -78,7 +78,7 @@ export async function decodeRecords(
     for (const [index, { one, part, value }] of framed.splice(0, results.length).entries()) {
       const { code, ...result } = { code: undefined, ...(results[index] ?? { problem: '' }) };
       one[decodedNames[part]] = { schema: String(value.id), ...result };
-      if (code === 'unknownSchema') withUnknownSchema.set(one, [...(withUnknownSchema.get(one) ?? []), part]);
+      if (code === 'unknownSchema') withUnknownSchema.getOrInsert(one, []).push(part);
     }
     const [left] = framed;
     if (left !== undefined && left.one !== all[0]) {

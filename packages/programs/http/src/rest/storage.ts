@@ -89,8 +89,7 @@ interface TopicStorage {
 function sumsOf(partitions: readonly PartitionStorage[]): TopicStorage[] {
   const sums = new Map<string, TopicStorage>();
   for (const { topic: name, tiered, localBytes, remoteBytes, pendingBytes, problem } of partitions) {
-    const sum = sums.get(name) ?? { name, tiered, partitions: 0, localBytes: 0, remoteBytes: 0, pendingBytes: 0 };
-    sums.set(name, sum);
+    const sum = sums.getOrInsert(name, { name, tiered, partitions: 0, localBytes: 0, remoteBytes: 0, pendingBytes: 0 });
     sum.partitions += 1;
     sum.localBytes += localBytes;
     sum.remoteBytes += remoteBytes;

@@ -159,8 +159,8 @@ export class CallsOnBehalf {
     const { host, port } = endpoint;
     this.#channelIndex = (this.#channelIndex + 1) % behalfChannelsPerNode;
     const key = `${host}:${port}/${this.#channelIndex}`;
-    const channel = this.#peers.get(key) ?? platform.rpc.channel({ host, port, messageBytesMax: grpcMessageBytesMax });
-    this.#peers.set(key, channel);
-    return channel;
+    return this.#peers.getOrInsertComputed(key, () =>
+      platform.rpc.channel({ host, port, messageBytesMax: grpcMessageBytesMax }),
+    );
   }
 }

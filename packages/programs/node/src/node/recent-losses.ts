@@ -99,8 +99,7 @@ export class RecentLosses {
   #remember(event: string, fields: LogFields = {}): void {
     const loss = lossesByEvent[event];
     if (loss === undefined) return;
-    const times = this.#times.get(event) ?? new Map<string, number>();
-    this.#times.set(event, times);
+    const times = this.#times.getOrInsertComputed(event, () => new Map());
     for (const name of [fields['topics'] ?? fields[loss.kind]].flat()) {
       if (typeof name !== 'string' || loss.ignored?.test(name) === true) continue;
       times.delete(name);

@@ -96,10 +96,9 @@ async function markersOf(path: string, patches: readonly Patch[]): Promise<Map<n
   const markers = new Map<number, ('commit' | 'abort')[]>();
   for await (const batch of batchesOf(path, patches)) {
     if (typeof batch === 'string' || !batchIsControl(batch, 0)) continue;
-    const own = markers.get(batchProducerId(batch, 0)) ?? [];
+    const own = markers.getOrInsert(batchProducerId(batch, 0), []);
     // Compaction empties a marker whose transaction has no records left.
     own.push(batch.length > batchHeaderBytes && readControlBatch(batch, 0).kind === 'commit' ? 'commit' : 'abort');
-    markers.set(batchProducerId(batch, 0), own);
   }
   for (const own of markers.values()) own.reverse();
   return markers;

@@ -151,9 +151,8 @@ function portProblem({ settings, firstId, indexes }: HostLayout): string | undef
         const port = portAt(settings, first.port, index);
         if (port > 65_535) return `${broker} would have the port ${port}; ${advice}`;
         const address = hostAndPort(first.host, port);
-        const owner = owners.get(address) ?? broker;
+        const owner = owners.getOrInsert(address, broker);
         if (owner !== broker) return `${owner} and ${broker} would both have ${address}; ${advice}`;
-        owners.set(address, broker);
       }
     }
   }

@@ -16,8 +16,7 @@ export function mergedMetrics(scrapes: readonly BrokerScrape[]): string {
     for (const line of [...supervisorLines(scrape), ...(scrape.text ?? '').split('\n')]) {
       if (line.startsWith('# HELP ')) {
         const [, , name = ''] = line.split(' ', 3);
-        lines = metrics.get(name) ?? [line];
-        metrics.set(name, lines);
+        lines = metrics.getOrInsert(name, [line]);
       } else if (line.startsWith('# TYPE ')) lines[1] = line;
       else if (line !== '') lines.push(line.replace(/[{ ]/, (mark) => (mark === '{' ? `{${label},` : `{${label}} `)));
     }

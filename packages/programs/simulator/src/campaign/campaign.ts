@@ -76,7 +76,7 @@ export class Campaign {
       tally.failed += 1;
       const check = `${tally.subject.name}: ${violation.invariant}`;
       const failure = `  at ${commit}: ${tally.subject.commandOf(seed)}\n    ${violation.message.replaceAll('\n', '\n    ')}`;
-      this.#failuresByCheck.set(check, [...(this.#failuresByCheck.get(check) ?? []), failure]);
+      this.#failuresByCheck.getOrInsert(check, []).push(failure);
       print(`FAILED ${check}\n${failure}`);
     }
   }

@@ -12,8 +12,7 @@ export const committedOffsetBack: HistoryChecker = {
     const violations: Violation[] = [];
     const highestByPartition = new Map<PartitionKey, { endedAt: number; offset: number }[]>();
     for (const { kind, member, key, offset, startedAt, endedAt } of offsets) {
-      const highest = highestByPartition.get(key) ?? [];
-      highestByPartition.set(key, highest);
+      const highest = highestByPartition.getOrInsert(key, []);
       // Compare only with the operations that had ended before this request began.
       const before = highest.findLast((one) => one.endedAt < startedAt)?.offset ?? 0;
       if (offset < before)

@@ -41,8 +41,7 @@ export function finalRecords(history: History, finalRead: number): Map<Partition
   const found = new Map<PartitionKey, Map<number, string>>();
   for (const poll of history.polls) {
     if (poll.finalRead !== finalRead) continue;
-    const records = found.get(poll.key) ?? new Map<number, string>();
-    found.set(poll.key, records);
+    const records = found.getOrInsertComputed(poll.key, () => new Map());
     for (const { offset, value } of poll.records) records.set(offset, value);
   }
   return found;

@@ -13,8 +13,7 @@ export const skippedByGroup: HistoryChecker = {
     const returned = new Map<PartitionKey, Set<number>>();
     for (const { group, key, records } of history.polls) {
       if (group === undefined) continue;
-      const offsets = returned.get(key) ?? new Set<number>();
-      returned.set(key, offsets);
+      const offsets = returned.getOrInsertComputed(key, () => new Set());
       for (const { offset } of records) offsets.add(offset);
     }
     const committed = new Map<PartitionKey, number>();

@@ -118,10 +118,10 @@ export class KeyHistory {
 
   of(topic: string, key: string): KeyLedger {
     const name = `key ${key} of ${topic}`;
-    const ledger =
-      this.#ledgers.get(name) ?? new KeyLedger((invariant, message) => this.report(invariant, `${name}: ${message}`));
-    this.#ledgers.set(name, ledger);
-    return ledger;
+    return this.#ledgers.getOrInsertComputed(
+      name,
+      () => new KeyLedger((invariant, message) => this.report(invariant, `${name}: ${message}`)),
+    );
   }
 
   /** Keeps the first violation of each invariant. */

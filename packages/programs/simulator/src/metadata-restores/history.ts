@@ -15,8 +15,7 @@ export class History {
   /** Checks that all serving nodes have equal metadata at equal Raft positions (INV-META-SIM-1). */
   served(node: number, position: number, image: MetadataImage): void {
     const hash = imageHash(image);
-    const first = this.#hashes.get(position) ?? { node, hash };
-    this.#hashes.set(position, first);
+    const first = this.#hashes.getOrInsert(position, { node, hash });
     if (first.hash !== hash)
       this.#report('equal-states', `at position ${position} n${node} serves ${hash}, and n${first.node} ${first.hash}`);
   }

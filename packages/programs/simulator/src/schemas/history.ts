@@ -20,8 +20,7 @@ export class SchemaHistory {
 
   /** Records a registration. Checks that its id was not given to another schema, and that its version was not either. */
   acknowledged({ id, subject, version, text }: RegisteredSchema): Registration {
-    const meaning = this.#texts.get(id) ?? text;
-    this.#texts.set(id, meaning);
+    const meaning = this.#texts.getOrInsert(id, text);
     if (meaning !== text) this.#violate('schema-id-meaning', `id ${id} was given to "${meaning}" and to "${text}"`);
     const same = this.registrations.find((one) => one.subject === subject && one.version === version);
     if (same !== undefined && same.text !== text)

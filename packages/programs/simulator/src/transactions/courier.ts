@@ -64,11 +64,9 @@ export class Courier {
 
   /** One undisturbed attempt. Undefined if there is no response. */
   once<Result extends Reply>(route: Route, call: Call<Result>): Promise<Result | undefined> {
-    return this.#deliver(route, call, (host) => {
-      const connection = this.#connections.get(host) ?? this.#connection(host);
-      this.#connections.set(host, connection);
-      return connection;
-    });
+    return this.#deliver(route, call, (host) =>
+      this.#connections.getOrInsertComputed(host, () => this.#connection(host)),
+    );
   }
 
   close(): void {

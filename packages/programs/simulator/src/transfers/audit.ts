@@ -11,7 +11,7 @@ export class TransferAudit {
   /** Records a new attempt of a transfer. Call the returned function with its result. */
   begin(serial: number): (result: TransferResult) => void {
     const attempt = { result: 'unknown' as TransferResult };
-    this.#attempts.set(serial, [...(this.#attempts.get(serial) ?? []), attempt]);
+    this.#attempts.getOrInsert(serial, []).push(attempt);
     return (result) => void (attempt.result = result);
   }
 

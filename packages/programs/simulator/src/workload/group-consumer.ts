@@ -67,9 +67,7 @@ export class GroupConsumer extends BaseActor {
     const values = new Map<PartitionKey, { readonly offset: number; readonly value: string }[]>();
     for (const { topic, partition, offset, key: name, value } of records) {
       const key = partitionKey(topic, partition);
-      const found = values.get(key) ?? [];
-      values.set(key, found);
-      found.push({ offset, value: textValue(name ?? '', value ?? '') });
+      values.getOrInsert(key, []).push({ offset, value: textValue(name ?? '', value ?? '') });
       this.#uncommittedOffsets.set(key, offset + 1);
     }
     for (const [key, found] of values) this.#recordPoll(key, found);

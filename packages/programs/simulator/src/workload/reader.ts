@@ -82,8 +82,7 @@ export class Reader {
     const leaders = new Map<KafkaClient, Map<PartitionKey, number>>();
     for (const [key, position] of this.#positions) {
       const leader = client.leaderOf(key);
-      if (leader !== undefined)
-        leaders.set(leader, (leaders.get(leader) ?? new Map<PartitionKey, number>()).set(key, position));
+      if (leader !== undefined) leaders.getOrInsertComputed(leader, () => new Map()).set(key, position);
     }
     let records = 0;
     for (const [leader, requested] of leaders) records += await this.#fetch(leader, requested, form);

@@ -45,13 +45,7 @@ export class SdkConsumer extends BaseActor {
     if (this.random.chance(0.1)) return this.#runForAWhile();
     const records = await this.#consumer.poll(this.random.pick([0, 50, 300]));
     if (this.isKilled) return;
-    const byPartition = new Map<PartitionKey, ConsumerRecord<string | null, string | null>[]>();
-    for (const record of records) {
-      const key = partitionKey(record.topic, record.partition);
-      const before = byPartition.get(key);
-      if (before === undefined) byPartition.set(key, [record]);
-      else before.push(record);
-    }
+    const byPartition = Map.groupBy(records, ({ topic, partition }) => partitionKey(topic, partition));
     for (const [key, found] of byPartition) this.#recordPoll(key, found);
   }
 

@@ -162,7 +162,7 @@ function checkSharedAddresses(nodes: readonly ExaminedNode[]): readonly Finding[
   const byAddress = new Map<string, number[]>();
   for (const { id, examination } of nodes) {
     const address = examination?.kafkaAddress;
-    if (address !== undefined) byAddress.set(address, [...(byAddress.get(address) ?? []), id]);
+    if (address !== undefined) byAddress.getOrInsert(address, []).push(id);
   }
   const remedy = 'give each node its own address in advertised.listeners';
   return [...byAddress]

@@ -7,11 +7,7 @@ const check = 'hosts';
 
 /** Has no finding if each broker is a host of its own. */
 export function checkHosts(brokers: readonly BrokerHealth[]): readonly Finding[] {
-  const hosts = new Map<number, BrokerHealth[]>();
-  for (const broker of brokers) {
-    const host = broker.hostId ?? broker.id;
-    hosts.set(host, [...(hosts.get(host) ?? []), broker]);
-  }
+  const hosts = Map.groupBy(brokers, ({ hostId, id }) => hostId ?? id);
   if (hosts.size === brokers.length) return [];
   const findings = [...hosts].flatMap(([host, own]) => (own.length > 1 ? checkHost(host, own) : []));
   return findings.length > 0

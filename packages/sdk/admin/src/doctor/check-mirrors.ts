@@ -35,9 +35,7 @@ function topicProblems(topics: MirrorStatus['topics']): MirrorNotice[] {
   for (const { name, partitions } of topics) {
     const failing = partitions.find(({ problem }) => problem !== undefined);
     if (failing?.problem === undefined) continue;
-    const keys = partitionsByProblem.get(failing.problem) ?? [];
-    keys.push(`${name}-${failing.partition}`);
-    partitionsByProblem.set(failing.problem, keys);
+    partitionsByProblem.getOrInsert(failing.problem, []).push(`${name}-${failing.partition}`);
   }
   return [...partitionsByProblem].map(([problem, keys]) => ({
     kind: 'topic',

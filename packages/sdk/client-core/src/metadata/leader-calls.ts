@@ -121,9 +121,8 @@ class Run<Question extends AboutPartition, Result> {
       const leader = leaderOf(this.#metadata.view, one.question.topic, one.question.partition);
       if (leader === undefined) leaderless.push({ ...one, error: this.#withoutLeader(one.question) });
       else {
-        const group = byLeader.get(leader.nodeId) ?? { address: leader.address, open: [] };
+        const group = byLeader.getOrInsert(leader.nodeId, { address: leader.address, open: [] });
         group.open.push(one);
-        byLeader.set(leader.nodeId, group);
       }
     }
     this.#failed(leaderless, attempts);

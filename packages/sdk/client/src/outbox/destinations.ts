@@ -72,17 +72,13 @@ export class Destinations {
     const topic = { name, key: serdes.bytes, value: serdes.bytes };
     const all = { ...options, ...this.#options, addTimeout: stepMsMax };
     const hasSteps = 'steps' in options && options.steps === true;
-    const queue = this.#queues.get(id) ?? (hasSteps ? new StepQueue(topic, all) : new Queue(topic, all));
-    this.#queues.set(id, queue);
-    return queue;
+    return this.#queues.getOrInsertComputed(id, () => (hasSteps ? new StepQueue(topic, all) : new Queue(topic, all)));
   }
 
   /** Checks or creates a plain record's topic. The relay's producer does not, since it would give a deleted queue the default retention. */
   #ensureTopic(name: string, { createsTopic = false }: OutboxDestination): Promise<void> {
     const id = `${name} ${createsTopic}`;
-    const ensured = this.#topics.get(id) ?? this.#readTopic(name, createsTopic);
-    this.#topics.set(id, ensured);
-    return ensured;
+    return this.#topics.getOrInsertComputed(id, () => this.#readTopic(name, createsTopic));
   }
 
   async #readTopic(name: string, allowAutoCreate: boolean): Promise<void> {

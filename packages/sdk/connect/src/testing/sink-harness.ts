@@ -132,9 +132,7 @@ export class SinkHarness {
 
   #logOf({ topic, partition }: TopicPartition): Log {
     const key = `${topic}/${partition}`;
-    const log = this.#logs.get(key) ?? { topic, partition, records: [], committed: 0, position: undefined };
-    this.#logs.set(key, log);
-    return log;
+    return this.#logs.getOrInsert(key, { topic, partition, records: [], committed: 0, position: undefined });
   }
 }
 

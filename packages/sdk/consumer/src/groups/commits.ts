@@ -63,8 +63,7 @@ export class Commits {
     if (chosen !== undefined && chosen.length > 0 && this.#parts.member().isLost)
       return Promise.reject(this.lossError());
     const commit = this.#queue.add(chosen);
-    const callers = this.#callers.get(commit) ?? [];
-    this.#callers.set(commit, callers);
+    const callers = this.#callers.getOrInsert(commit, []);
     const committing = new Promise<void>((resolve, reject) => {
       callers.push({ context, resolve, reject });
     });

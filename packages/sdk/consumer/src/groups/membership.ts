@@ -236,9 +236,8 @@ function memberPartitionsOf({ topic, topicId, partitions, addedFrom = Infinity }
 function topicsOf(partitions: readonly MemberPartition[]): MemberTopic[] {
   const topics = new Map<string, { topic: string; topicId: string; partitions: number[] }>();
   for (const { topic, topicId, partition } of partitions) {
-    const known = topics.get(topicId) ?? { topic, topicId, partitions: [] };
+    const known = topics.getOrInsert(topicId, { topic, topicId, partitions: [] });
     known.partitions.push(partition);
-    topics.set(topicId, known);
   }
   return [...topics.values()];
 }

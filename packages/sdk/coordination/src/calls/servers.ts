@@ -47,11 +47,8 @@ export class Servers {
   #ordered(servers: readonly ServerAddress[]): readonly ServerAddress[] {
     const byText = new Map(servers.map((server) => [addressText(server), server]));
     for (const text of this.#ranks.keys()) if (!byText.has(text)) this.#ranks.delete(text);
-    const rankOf = (text: string): number => {
-      const rank = this.#ranks.get(text) ?? this.#connection.platform.randomness.uint32();
-      this.#ranks.set(text, rank);
-      return rank;
-    };
+    const rankOf = (text: string): number =>
+      this.#ranks.getOrInsertComputed(text, () => this.#connection.platform.randomness.uint32());
     return [...byText]
       .map(([text, server]) => ({ server, rank: rankOf(text) }))
       .sort((one, other) => one.rank - other.rank)

@@ -228,8 +228,7 @@ export class Transactions<Key, Value> {
     this.#beginWrite();
     const { transactionalId } = this.#parts;
     const { groupId } = positions.member();
-    const link = this.#groups.get(groupId) ?? this.#newLink();
-    this.#groups.set(groupId, link);
+    const link = this.#groups.getOrInsertComputed(groupId, () => this.#newLink());
     const request = () => {
       if (begun.failure !== undefined) throw begun.failure;
       const call = { kind: 'commitOffsets', value: commitRequestOf(positions) } as const;

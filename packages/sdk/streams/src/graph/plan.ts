@@ -166,7 +166,7 @@ function hasDetour(writer: Stage, reader: Stage): boolean {
 function stagesOf({ nodes, sources }: Graph): Stage[] {
   const neighbours = new Map<Node | StoreSpec, (Node | StoreSpec)[]>();
   const connect = (one: Node | StoreSpec, other: Node | StoreSpec): void => {
-    neighbours.set(one, [...(neighbours.get(one) ?? []), other]);
+    neighbours.getOrInsert(one, []).push(other);
   };
   for (const node of nodes)
     for (const other of [...node.children, ...node.sides, ...node.reads, ...node.stores]) {

@@ -113,15 +113,14 @@ export class OrderBoard {
   /** Returns the barrier of a source after this snapshot. */
   #advance(source: Source, snapshot: Snapshot, latestMs: number): Barrier {
     const order = this.#order;
-    const barrier = this.#barriers.get(source) ?? {
+    const barrier = this.#barriers.getOrInsertComputed(source, () => ({
       start: undefined,
       startMs: -1,
       targets: new Map(),
       ready: undefined,
       readyMs: -1,
       overdue: undefined,
-    };
-    this.#barriers.set(source, barrier);
+    }));
     const { start, targets } = barrier;
     if (start !== undefined) {
       const writersOf = (one: Source): readonly Source[] => order.writersOf(one);

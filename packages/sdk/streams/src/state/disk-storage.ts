@@ -77,9 +77,7 @@ export class DiskStorage implements Storage {
   }
 
   storePartition(name: string): StorePartition {
-    const storePartition = this.#storePartitions.get(name) ?? this.#open(`shelf ${name}`);
-    this.#storePartitions.set(name, storePartition);
-    return storePartition;
+    return this.#storePartitions.getOrInsertComputed(name, () => this.#open(`shelf ${name}`));
   }
 
   transaction(work: () => void): void {

@@ -56,11 +56,7 @@ export function memoryStorage(instanceId: string): Storage {
     isDurable: false,
     memberId: undefined,
     keepMemberId: () => undefined,
-    storePartition: (name) => {
-      const storePartition = storePartitions.get(name) ?? new MemoryStorePartition();
-      storePartitions.set(name, storePartition);
-      return storePartition;
-    },
+    storePartition: (name) => storePartitions.getOrInsertComputed(name, () => new MemoryStorePartition()),
     storePartitions: () => storePartitions.values(),
     transaction: (work) => work(),
     close: () => Promise.resolve(),

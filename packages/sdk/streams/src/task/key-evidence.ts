@@ -48,7 +48,7 @@ export class KeyEvidence {
   constructor(graph: Graph, onMisplaced: 'fail' | 'warn' = 'fail') {
     this.#checksPartitioners = onMisplaced === 'fail';
     for (const sources of graph.joinedSources())
-      for (const source of sources) this.#joins.set(source, [...(this.#joins.get(source) ?? []), sources]);
+      for (const source of sources) this.#joins.getOrInsert(source, []).push(sources);
   }
 
   /** The input topics of joins. */

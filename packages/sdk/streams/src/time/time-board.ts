@@ -126,11 +126,9 @@ export class TimeBoard {
     // This recursion follows the operators upstream. It ends because they have no cycle, even if the stages have one (a foreign-key join).
     const timeOf = (source: Source): SourceTime => {
       const all = snapshot.get(source) ?? [];
-      const time =
-        sources.get(source) ??
-        (source.topic.isInternal ? this.#repartitionTime(source, all, timeOf) : this.#inputTime(source, all, nowMs));
-      sources.set(source, time);
-      return time;
+      return sources.getOrInsertComputed(source, () =>
+        source.topic.isInternal ? this.#repartitionTime(source, all, timeOf) : this.#inputTime(source, all, nowMs),
+      );
     };
     for (const source of snapshot.keys()) timeOf(source);
     return sources;
@@ -175,11 +173,7 @@ export class TimeBoard {
     timeOf: (source: Source) => SourceTime,
   ): SourceTime {
     const times = this.#times;
-    const stages = new Map<number, Node[]>();
-    for (const node of times.writersOf(source.topic)) {
-      const { index } = times.stageOf(node);
-      stages.set(index, [...(stages.get(index) ?? []), node]);
-    }
+    const stages = Map.groupBy(times.writersOf(source.topic), (node) => times.stageOf(node).index);
     const writers = [...stages].flatMap(([index, nodes]) => {
       const inputs = times.sourcesOf(nodes).map(timeOf);
       return Array.from({ length: times.taskCounts[index] ?? 0 }, (_, partition) => {

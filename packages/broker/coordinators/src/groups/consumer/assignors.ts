@@ -97,9 +97,8 @@ function bundlesOf(subscribers: readonly Subscriber[], partitionCounts: Readonly
     const members = subscribers.flatMap(({ id, topics }, index) => (topics.has(topicId) ? [{ id, index }] : []));
     if (members.length === 0) continue;
     const key = members.length === subscribers.length ? 'all' : members.map(({ index }) => index).join();
-    const bundle = bundles.get(key);
-    if (bundle === undefined) bundles.set(key, { members: members.map(({ id }) => id), topics: [topicId] });
-    else bundle.topics.push(topicId);
+    const bundle = bundles.getOrInsertComputed(key, () => ({ members: members.map(({ id }) => id), topics: [] }));
+    bundle.topics.push(topicId);
   }
   return [...bundles.values()].sort((one, other) => one.members.length - other.members.length);
 }

@@ -186,10 +186,8 @@ export class ConsumerGroup {
   }
 
   #setOwner(id: string, { assigned, revoking }: MemberAssignment): void {
-    for (const [topicId, partition] of partitionsOf(assigned, revoking)) {
-      const owners = this.#owners.get(topicId) ?? new Map<number, string>();
-      this.#owners.set(topicId, owners.set(partition, id));
-    }
+    for (const [topicId, partition] of partitionsOf(assigned, revoking))
+      this.#owners.getOrInsertComputed(topicId, () => new Map()).set(partition, id);
   }
 
   #removeOwner(id: string, { assigned, revoking }: MemberAssignment): void {

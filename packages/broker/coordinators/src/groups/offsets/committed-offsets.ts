@@ -70,11 +70,7 @@ export class CommittedOffsets {
 
   #put(topic: string, partition: number, offset: CommittedOffset): void {
     this.#lastCommitMs = Math.max(this.#lastCommitMs, offset.committedMs);
-    let partitions = this.#topics.get(topic);
-    if (partitions === undefined) {
-      partitions = new Map();
-      this.#topics.set(topic, partitions);
-    }
+    const partitions = this.#topics.getOrInsertComputed(topic, () => new Map());
     const before = partitions.get(partition);
     if (before === undefined) this.#size += 1;
     this.#textBytes += offset.metadata.length - (before?.metadata.length ?? 0);

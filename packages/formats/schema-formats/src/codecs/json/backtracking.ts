@@ -128,8 +128,7 @@ class Linker {
 
   #characterOrAnchor(source: string, next: Step, isBackward: boolean): Step {
     const { isUnicode } = this.#tree;
-    const single = this.#regExpCache.get(source) ?? new RegExp(source, isUnicode ? 'uy' : 'y');
-    this.#regExpCache.set(source, single);
+    const single = this.#regExpCache.getOrInsertComputed(source, () => new RegExp(source, isUnicode ? 'uy' : 'y'));
     return (match) => {
       const { text, at } = match;
       const start = isBackward ? at - (isUnicode && isPairAt(text, at - 2) ? 2 : 1) : at;

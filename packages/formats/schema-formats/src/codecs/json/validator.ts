@@ -38,20 +38,16 @@ export function validatorOf(
   /** Compiles the keywords lazily, at the first value. Otherwise a recursive schema would recurse without end. */
   function checkOf(one: unknown): Check {
     let prepared: Check | undefined;
-    const check: Check =
-      checkCache.get(one) ??
-      ((value, work, seen) => {
-        prepared ??= isFields(one)
-          ? prepare(one)
-          : () => (one === false ? problem(() => 'the schema allows no value here') : undefined);
-        work.spend(1);
-        work.enter();
-        const found = prepared(value, work, seen);
-        work.depth--;
-        return found;
-      });
-    checkCache.set(one, check);
-    return check;
+    return checkCache.getOrInsertComputed(one, () => (value, work, seen) => {
+      prepared ??= isFields(one)
+        ? prepare(one)
+        : () => (one === false ? problem(() => 'the schema allows no value here') : undefined);
+      work.spend(1);
+      work.enter();
+      const found = prepared(value, work, seen);
+      work.depth--;
+      return found;
+    });
   }
 
   function prepare(one: Fields): Check {

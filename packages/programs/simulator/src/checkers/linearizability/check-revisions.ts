@@ -105,7 +105,7 @@ class ObservedKeysCheck {
     for (const operation of chosen) this.#noteChange(operation, revision ?? 0);
     if (isKnown) return;
     for (const operation of [...operations, ...otherwise]) {
-      if (operation.kind === 'delete') addTo(this.#maybeDeleted, operation.path, call);
+      if (operation.kind === 'delete') this.#maybeDeleted.getOrInsert(operation.path, []).push(call);
       // Another client has read the value that this call wrote, so its revision is known.
       if (operation.kind === 'put' && revision !== undefined) this.#noteSeenPut(call, operation, revision);
     }
@@ -114,7 +114,7 @@ class ObservedKeysCheck {
   #noteChange(operation: CallOperation, revision: number): void {
     if (operation.kind === 'get') return;
     const value = operation.kind === 'put' ? operation.value : undefined;
-    addTo(this.#changes, operation.path, { revision, value });
+    this.#changes.getOrInsert(operation.path, []).push({ revision, value });
   }
 
   /** A transaction without a response may have run either list. So its puts are certain only if it has one list. */
@@ -176,12 +176,6 @@ function hasWritten({ request, returned }: KeyCall): boolean {
 
 function lastUpTo(changes: readonly Change[], revision: number): Change | undefined {
   return changes.findLast((change) => change.revision <= revision);
-}
-
-function addTo<Value>(map: Map<string, Value[]>, key: string, value: Value): void {
-  const list = map.get(key) ?? [];
-  map.set(key, list);
-  list.push(value);
 }
 
 function textOf(call: KeyCall | undefined): string {

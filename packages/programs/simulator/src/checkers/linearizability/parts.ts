@@ -12,9 +12,7 @@ export function partsOf(calls: readonly KeyCall[]): readonly (readonly number[])
     const path =
       request.kind === 'list' ? groups.paths.find((one) => one.startsWith(request.prefix)) : pathsOf(request)[0];
     const group = path === undefined ? '' : groups.of(path);
-    const part = parts.get(group) ?? [];
-    parts.set(group, part);
-    part.push(number);
+    parts.getOrInsert(group, []).push(number);
   }
   return [...parts.values()];
 }
