@@ -32,11 +32,16 @@ export interface NodePlatformOptions {
   readonly overrides?: Partial<Omit<Platform, 'rpc' | 'logger' | 'metrics'>>;
 }
 
-/** Creates the platform of a process. Nothing is opened or loaded before its first use. */
-export function createNodePlatform(options: NodePlatformOptions): Platform {
-  // npm only warns of `engines`. This method is new in Node 26; the version itself says little under Bun.
+/** Throws on a Node before 26, which would fail later at a missing method. npm only warns of `engines`. */
+export function checkRuntime(): void {
+  // This method is new in Node 26. The version itself says little under Bun.
   if (!('getOrInsert' in Map.prototype))
     throw new Error(`Ottla needs Node 26 or newer, and this is ${process.version}; install a newer Node`);
+}
+
+/** Creates the platform of a process. Nothing is opened or loaded before its first use. */
+export function createNodePlatform(options: NodePlatformOptions): Platform {
+  checkRuntime();
   const tools = { compression: createNodeCompression(), crc32c: nodeCrc32c };
   const parts: Omit<Platform, 'rpc'> = {
     clock: nodeClock,

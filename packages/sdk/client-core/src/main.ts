@@ -3,6 +3,7 @@
 import { hostname } from 'node:os';
 import { BufferPool, createConsoleLogger } from '@ottla/base';
 import {
+  checkRuntime,
   createNodeCompression,
   createNodeRandomness,
   keepAliveTimers,
@@ -29,6 +30,7 @@ let made: ClientPlatform | undefined;
 
 /** The default platform, shared by all clients of the process. */
 export function defaultClientPlatform(): ClientPlatform {
+  checkRuntime();
   made ??= {
     clock: nodeClock,
     timers: keepAliveTimers,

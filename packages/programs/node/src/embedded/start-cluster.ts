@@ -6,7 +6,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { formatSetting, hostAndPort, type SettingSource, silentLogger } from '@ottla/base';
-import { createNodeRandomness } from '@ottla/platform-node';
+import { checkRuntime, createNodeRandomness } from '@ottla/platform-node';
 import { type ClusterSize, type StartClusterOptions, sizeOf } from '../cluster/cluster-options.ts';
 import { withFreePorts } from '../cluster/free-ports.ts';
 import { chosenPorts, settingIn, withSettingsAsOptions } from '../cluster/start-cluster-settings.ts';
@@ -48,6 +48,7 @@ async function startReal(
   size: ClusterSize,
   defaults: readonly SettingSource[],
 ): Promise<Cluster> {
+  checkRuntime();
   const randomness = createNodeRandomness();
   const clusterId =
     settingIn(options, nodeSettings.clusterId) ?? (await clusterIdIn(options.dataDir)) ?? randomId(randomness);
