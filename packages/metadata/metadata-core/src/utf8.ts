@@ -16,11 +16,6 @@ export function isAscii(text: string): boolean {
   return !beyondAscii.test(text);
 }
 
-/** Whether all surrogates are in pairs. The engine replaces the others. */
-export function isWellFormed(text: string): boolean {
-  return !/\p{Surrogate}/u.test(text);
-}
-
 /** Returns the number of bytes. */
 export function encodeInto(text: string, bytes: Uint8Array): number {
   return encoder.encodeInto(text, bytes).written;

@@ -155,8 +155,7 @@ export class CallGuard {
   /** For a method that checks its options and reads its signal itself. */
   async track<Result>(options: AbortOptions | undefined, call: () => Promise<Result>): Promise<Result> {
     const wasOpen = this.#isClosed?.() === false;
-    let end = (): void => undefined;
-    const ended = new Promise<void>((resolve) => (end = resolve));
+    const { promise: ended, resolve: end } = Promise.withResolvers<void>();
     this.#inFlight.add(ended);
     try {
       return await this.#withClientErrors(options, call);

@@ -87,7 +87,7 @@ export class JournalFile {
   #randomName(): string {
     const bytes = new Uint8Array(8);
     this.#location.randomness.fill(bytes);
-    return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+    return bytes.toHex();
   }
 
   #newHeader(generation: number): Uint8Array {

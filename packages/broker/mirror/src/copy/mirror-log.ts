@@ -18,10 +18,7 @@ export function appendCopied(
   const { leaderEpoch } = partition;
   // Our followers and consumers compare logs by our epochs. The field is outside of the CRC.
   forEachBatch(batches, (at) => setBatchLeaderEpoch(batches, at, leaderEpoch));
-  let end = (): void => undefined;
-  const written = new Promise<void>((resolve) => {
-    end = resolve;
-  });
+  const { promise: written, resolve: end } = Promise.withResolvers<void>();
   const waiter = { acknowledged: end, rejected: end };
   const outcome = partition.append(batches, clock.wallMs(), { ...write, acks: 'leader', waiter });
   if (outcome.kind === 'refused') throw new Error(outcome.message);

@@ -129,7 +129,7 @@ export class RegistryReader {
 function authorizationOf(config: SourceConfig): string | undefined {
   const { 'basic.auth.user.info': userInfo, 'bearer.auth.token': token } = config;
   if (token !== undefined) return `Bearer ${token}`;
-  return userInfo && `Basic ${btoa(String.fromCharCode(...new TextEncoder().encode(userInfo)))}`;
+  return userInfo && `Basic ${new TextEncoder().encode(userInfo).toBase64()}`;
 }
 
 type VersionFields = Fields & {

@@ -109,10 +109,7 @@ export class LedLog {
   /** Throws if the log refuses the batches. The promise resolves when they no longer wait for the local disk. */
   append(batches: Uint8Array, writer: 'standby' | 'promotion', bufferRef?: BufferRef): Promise<void> {
     this.mustLead();
-    let end = (): void => undefined;
-    const written = new Promise<void>((resolve) => {
-      end = resolve;
-    });
+    const { promise: written, resolve: end } = Promise.withResolvers<void>();
     const outcome = this.partition.append(batches, this.job.context.clock.wallMs(), {
       writer,
       bufferRef,

@@ -42,8 +42,8 @@ export class ChunkCache {
 
   /** Adds a chunk to its home, and downloads it when there is memory. After a failure it is removed again. */
   load(entry: ChunkEntry, home: Map<number, Chunk>, download: () => Promise<ChunkContent>): Chunk {
-    let begin = (): void => undefined;
-    const loaded = new Promise<void>((resolve) => (begin = resolve)).then(download);
+    const { promise: begun, resolve: begin } = Promise.withResolvers<void>();
+    const loaded = begun.then(download);
     const { startOffset, endOffset, length } = entry;
     const chunk: Chunk = {
       startOffset,

@@ -30,7 +30,7 @@ export class Scrubber {
     const longestFirst = (): string[] => [...this.#replacements.keys()].sort((one, other) => other.length - one.length);
     this.#pattern ??= new RegExp(
       longestFirst()
-        .map((secret) => secret.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'))
+        .map((secret) => RegExp.escape(secret))
         .join('|'),
       'g',
     );

@@ -86,7 +86,7 @@ export function parserOf(pattern: string): (text: string) => number {
   const isNumber = (token: Token | undefined): boolean =>
     typeof token === 'object' && token.letter in numbers && (token.letter !== 'M' || token.count < 3);
   const parts = tokens.map((token, index) => {
-    if (typeof token === 'string') return token.replace(/\W/g, '\\$&');
+    if (typeof token === 'string') return RegExp.escape(token);
     if (!isNumber(token)) return `(${words[token.letter] ?? '[a-z]+'})`;
     return isNumber(tokens[index + 1]) ? `(\\d{${token.count}})` : '(\\d{1,9})(?!\\d)';
   });

@@ -4,8 +4,6 @@ import { ProtocolError } from '../errors.ts';
 /** The id that means "none", which is the default of every id field. */
 export const noUuid = '00000000000000000000000000000000';
 
-const pairs: readonly string[] = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
-
 /** The id that was read last. Successive ids are often equal, and then share one string. */
 const lastBytes = new Uint8Array(16);
 let lastDigits: string = noUuid;
@@ -15,16 +13,10 @@ export function decodeUuid(bytes: Uint8Array, at: number): string {
   let equal = 0;
   while (equal < 16 && bytes[at + equal] === lastBytes[equal]) equal++;
   if (equal < 16) {
-    lastDigits = digitsOf(bytes, at);
     lastBytes.set(bytes.subarray(at, at + 16));
+    lastDigits = lastBytes.toHex();
   }
   return lastDigits;
-}
-
-function digitsOf(bytes: Uint8Array, at: number): string {
-  let digits = '';
-  for (let index = at; index < at + 16; index++) digits += pairs[bytes[index] ?? 0] ?? '';
-  return digits;
 }
 
 /** Writes the 16 bytes of `digits` at `at`. */

@@ -95,6 +95,6 @@ export function schemaIdOf(bytes: Uint8Array, header: Uint8Array | undefined): n
   const frame = header ?? bytes;
   if (frame[0] === 0 && frame.length >= 5) return readUint32(frame, 1);
   if (frame[0] !== 1 || frame.length < 17) return '';
-  const digits = Array.from(frame.subarray(1, 17), (byte) => byte.toString(16).padStart(2, '0')).join('');
+  const digits = frame.subarray(1, 17).toHex();
   return digits.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
 }

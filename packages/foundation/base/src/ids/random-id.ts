@@ -4,7 +4,7 @@ import type { Randomness } from '../ports/randomness.ts';
 export function randomHex(randomness: Pick<Randomness, 'fill'>): string {
   const bytes = new Uint8Array(16);
   randomness.fill(bytes);
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+  return bytes.toHex();
 }
 
 /** The same in the form of a UUID, which Kafka's member ids have. */

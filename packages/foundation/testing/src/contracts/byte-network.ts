@@ -94,10 +94,7 @@ async function joined({ network, host, wait }: ByteNetworkSubject): Promise<Pair
     handlers.push(handler);
     return handler;
   };
-  let accepted: (handler: RecordingHandler) => void = () => undefined;
-  const farSide = new Promise<RecordingHandler>((resolve) => {
-    accepted = resolve;
-  });
+  const { promise: farSide, resolve: accepted } = Promise.withResolvers<RecordingHandler>();
   const listener = await wait(
     network.listen({ host, port: 0 }, (connection) => {
       const handler = record(connection);

@@ -62,10 +62,7 @@ export function rpcContract(create: () => RpcSubject): void {
 
     /** Starts a server that sends nothing, and returns its first call. */
     async function listenSilently(): Promise<{ readonly first: Promise<Served> }> {
-      let hand: (served: Served) => void = () => undefined;
-      const first = new Promise<Served>((resolve) => {
-        hand = resolve;
-      });
+      const { promise: first, resolve: hand } = Promise.withResolvers<Served>();
       await listenWith((stream) => {
         const served = Object.assign(new EventRecorder(), { stream });
         hand(served);
@@ -264,10 +261,7 @@ export function rpcContract(create: () => RpcSubject): void {
       channel.open(uncopied, recorder).write(chunk);
       const served = await subject.wait(first);
       const released = [0, 0, 0];
-      let all: () => void = () => undefined;
-      const allReleased = new Promise<void>((resolve) => {
-        all = resolve;
-      });
+      const { promise: allReleased, resolve: all } = Promise.withResolvers<void>();
 
       for (const index of released.keys()) {
         served.stream.write(new Uint8Array(chunk.length).fill(index), () => {

@@ -3,7 +3,7 @@
  * unchanged. So a node that replays a record from memory and a node that decodes it get the same string.
  */
 
-import { isAscii, isWellFormed, shortTextMax } from '../utf8.ts';
+import { isAscii, shortTextMax } from '../utf8.ts';
 import type { ByteReader } from './byte-reader.ts';
 import type { ByteWriter } from './byte-writer.ts';
 import { RecordFormatError } from './record-format-error.ts';
@@ -11,7 +11,7 @@ import { RecordFormatError } from './record-format-error.ts';
 /** Writes all of `text`. */
 export function writeText(writer: ByteWriter, text: string): void {
   if (writer.ascii(text)) return;
-  if (text.length > shortTextMax && isWellFormed(text)) {
+  if (text.length > shortTextMax && text.isWellFormed()) {
     writer.wellFormed(text);
     return;
   }

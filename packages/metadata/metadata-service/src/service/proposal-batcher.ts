@@ -65,10 +65,7 @@ export class ProposalBatcher {
   }
 
   #begin(onFailed: () => void): Batch {
-    let end: Batch['end'] = () => undefined;
-    const ended = new Promise<ProposalResult>((resolve) => {
-      end = resolve;
-    });
+    const { promise: ended, resolve: end } = Promise.withResolvers<ProposalResult>();
     const batch: Batch = { parts: [], steps: [], bytes: 0, onFailed, ended, end };
     void Promise.resolve().then(() => {
       if (this.#open === batch) this.flush();

@@ -5,5 +5,5 @@ export function randomTopicId(randomness: Randomness): TopicId {
   const bytes = new Uint8Array(16);
   randomness.fill(bytes);
   bytes[0] = (bytes[0] ?? 0) | 1;
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('') as TopicId;
+  return bytes.toHex() as TopicId;
 }

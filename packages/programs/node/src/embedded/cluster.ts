@@ -237,10 +237,7 @@ class RunningCluster implements Cluster {
 
 /** Starts all nodes at once, because each waits for the others. */
 async function startAll(members: readonly Member[]): Promise<readonly MachineNode[]> {
-  let giveUp: () => void = () => undefined;
-  const stopRequested = new Promise<void>((resolve) => {
-    giveUp = resolve;
-  });
+  const { promise: stopRequested, resolve: giveUp } = Promise.withResolvers<void>();
   let failure: unknown;
   const starts = members.map(async ({ machine, settings }) => {
     try {

@@ -110,10 +110,7 @@ class SelfTimedMachine implements Machine {
 
   async start(settings: NodeSettings, stopRequested: Promise<unknown>): Promise<MachineNode> {
     const { randomness, logger, errors } = this.#options;
-    let fail: (error: Error) => void = () => undefined;
-    const failed = new Promise<Error>((resolve) => {
-      fail = resolve;
-    });
+    const { promise: failed, resolve: fail } = Promise.withResolvers<Error>();
     const starting = this.#machine.run({
       ports: () => ({
         randomness: randomness.stream(`process ${this.#machine.starts}`),

@@ -81,10 +81,7 @@ export async function handleOf(
   platform.logger.info('node.ready', { nodeId: node.identity.nodeId, clusterId: node.identity.clusterId, ...ports });
   const clients = new OwnClients();
   let savingPoint: Promise<unknown> | undefined;
-  let announceClosing = (): void => undefined;
-  const closing = new Promise<void>((resolve) => {
-    announceClosing = resolve;
-  });
+  const { promise: closing, resolve: announceClosing } = Promise.withResolvers<void>();
   const stop = async (): Promise<void> => {
     context.lock.markStopping?.();
     await clients.close();
