@@ -47,15 +47,13 @@ export class Client implements SharingClient {
   /** From the call of `outbox` until it fails, or its result has closed. */
   #hasOutbox = false;
   #closing: Promise<void> | undefined;
-  #closeEnded: () => void = () => undefined;
+  readonly #closeEnded = Promise.withResolvers<void>();
   /**
    * Resolves when `close` has ended, also with an error. The node that has created the client then forgets it.
    *
    * @internal
    */
-  readonly whenClosed: Promise<void> = new Promise((resolve) => {
-    this.#closeEnded = resolve;
-  });
+  readonly whenClosed: Promise<void> = this.#closeEnded.promise;
 
   /**
    * Creates a client. Unlike `connect`, this does not read environment variables or a profile, and does not contact a
@@ -261,7 +259,7 @@ export class Client implements SharingClient {
    */
   async close(timeout: Duration = closeMsDefault): Promise<void> {
     const timeoutMs = timeoutArgument('timeout', timeout);
-    this.#closing ??= this.#resources.close(timeoutMs).finally(this.#closeEnded);
+    this.#closing ??= this.#resources.close(timeoutMs).finally(this.#closeEnded.resolve);
     return this.#closing;
   }
 

@@ -173,7 +173,7 @@ const imported =
   'import "google/protobuf/timestamp.proto"; message Timestamp { optional google.protobuf.Timestamp at = 1; }';
 const group = 'message M { optional group At = 1 { optional int32 nanos = 2; } }';
 const proxy = new Proxy({}, { get: (_target, name) => (name === 'at' ? at : undefined) });
-const { rawJSON = Number } = JSON as { rawJSON?: (text: string) => unknown };
+const { rawJSON } = JSON as JSON & { rawJSON: (text: string) => unknown };
 // biome-ignore lint/suspicious/noThenProperty: some models of ORMs have it
 const thenable = Object.create({ at, then: () => undefined }) as object;
 

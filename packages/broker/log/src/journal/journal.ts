@@ -45,10 +45,8 @@ class OpenRecord {
   readonly entries: (JournalEntry & Group)[] = [];
   isInFlight = false;
   failure: Failure | undefined;
-  end: (isDurable: boolean) => void = () => undefined;
-  readonly ended: Promise<boolean> = new Promise((resolve) => {
-    this.end = resolve;
-  });
+  /** Resolves with whether the record is durable. */
+  readonly ended = Promise.withResolvers<boolean>();
 }
 
 export class Journal implements SegmentJournal {
@@ -122,14 +120,14 @@ export class Journal implements SegmentJournal {
     this.#record.entries.push({ name: segment.name, position, chunks, bufferRefs, bytes });
     // The segment may write and release the group before the record has ended.
     for (const bufferRef of bufferRefs) bufferRef.retain();
-    segment.hold(group, position, this.#record.ended);
+    segment.hold(group, position, this.#record.ended.promise);
     if (segment.held.memoryBytes >= HELD_WRITE_BYTES) this.#large.push(segment);
     return admission;
   }
 
   /** Stores the groups that this pass has taken, if any. Resolves with false if their logs must sync them after all. */
   endPass(nowMs: number): Promise<boolean> | undefined {
-    const stored = this.#record?.isInFlight === false ? this.#record.ended : undefined;
+    const stored = this.#record?.isInFlight === false ? this.#record.ended.promise : undefined;
     for (const effect of this.#core.step({ kind: 'passEnded', nowMs })) this.#perform(effect);
     // A stuck journal repeats its writes with each tick, not with each pass.
     if (this.#waveWriters === 0 && (stored !== undefined || this.#fullSinceMs !== undefined)) {
@@ -268,7 +266,7 @@ export class Journal implements SegmentJournal {
     } catch (error) {
       record.failure = { error };
     }
-    record.end(record.failure === undefined);
+    record.ended.resolve(record.failure === undefined);
   }
 
   /** Resolves with the input that reports the end of the task. */

@@ -18,7 +18,8 @@ export function appendCopied(
   const { leaderEpoch } = partition;
   // Our followers and consumers compare logs by our epochs. The field is outside of the CRC.
   forEachBatch(batches, (at) => setBatchLeaderEpoch(batches, at, leaderEpoch));
-  const { promise: written, resolve: end } = Promise.withResolvers<void>();
+  const { promise: written, resolve } = Promise.withResolvers<void>();
+  const end = (): void => resolve();
   const waiter = { acknowledged: end, rejected: end };
   const outcome = partition.append(batches, clock.wallMs(), { ...write, acks: 'leader', waiter });
   if (outcome.kind === 'refused') throw new Error(outcome.message);

@@ -87,8 +87,7 @@ export class IndexedPartition {
     const { partition } = this;
     const isDoneWaiting = (): boolean => !partition.isLeader || partition.highWatermark >= endOffset;
     if (!isDoneWaiting()) {
-      let resolve = (): void => undefined;
-      const reached = new Promise<void>((done) => (resolve = done));
+      const { promise: reached, resolve } = Promise.withResolvers<void>();
       const changed = (): void => (isDoneWaiting() ? resolve() : undefined);
       const waiter = { moreBytes: changed, changed };
       partition.watch(waiter);

@@ -109,7 +109,8 @@ export class LedLog {
   /** Throws if the log refuses the batches. The promise resolves when they no longer wait for the local disk. */
   append(batches: Uint8Array, writer: 'standby' | 'promotion', bufferRef?: BufferRef): Promise<void> {
     this.mustLead();
-    const { promise: written, resolve: end } = Promise.withResolvers<void>();
+    const { promise: written, resolve } = Promise.withResolvers<void>();
+    const end = (): void => resolve();
     const outcome = this.partition.append(batches, this.job.context.clock.wallMs(), {
       writer,
       bufferRef,

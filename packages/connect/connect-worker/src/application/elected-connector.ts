@@ -28,7 +28,7 @@ export class ElectedConnector implements Connector {
   readonly #runtime: Runtime;
   readonly #closing = new AbortController();
   readonly #leaveClient: () => void;
-  #reportFailure: (error: Error) => void = () => undefined;
+  readonly #failure = Promise.withResolvers<Error>();
   #state: ConnectorState = 'standby';
   /** Undefined unless the state is `failed`. */
   #error: string | undefined;
@@ -40,9 +40,7 @@ export class ElectedConnector implements Connector {
 
   constructor(config: RawConfig, options: ConnectOptions) {
     this.name = config['name'] ?? '';
-    this.failed = new Promise((resolve) => {
-      this.#reportFailure = resolve;
-    });
+    this.failed = this.#failure.promise;
     this.#config = config;
     this.#options = options;
     this.#runtime = createRuntime(options);
@@ -135,7 +133,7 @@ export class ElectedConnector implements Connector {
       this.#state = 'failed';
       this.#error = messageOf(error);
       this.#runtime.logger.error('connect.connector.failed', { connector: this.name, reason: this.#error });
-      this.#reportFailure(error as Error);
+      this.#failure.resolve(error as Error);
     }
   }
 

@@ -110,10 +110,8 @@ export class Store {
 
   /** All entries of a folder, or the tasks of one connector. */
   async list<Folder extends keyof Values>(folder: Folder, name?: string): Promise<Entry<Values[Folder]>[]> {
-    const keys: Key[] = [];
     const prefix = name === undefined ? this.pathOf(folder, '') : `${this.pathOf(folder, name)}/`;
-    for await (const key of this.coordination.list(prefix)) keys.push(key);
-    return this.entries(folder, keys);
+    return this.entries(folder, await Array.fromAsync(this.coordination.list(prefix)));
   }
 
   /** Changes a value atomically. `change` is called again if another worker was faster. */

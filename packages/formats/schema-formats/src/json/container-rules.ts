@@ -127,8 +127,7 @@ function compareDependencies(found: Findings, reader: ObjectNode, writer: Object
   for (const [name, read] of reader.dependentRequired) {
     const [written, own] = [new Set(writer.dependentRequired.get(name)), new Set(read)];
     found.walk.budget.spend(1 + ((read.length + written.size) >> 2));
-    const change =
-      written.size === 0 ? 'ADDED' : [...written].every((other) => own.has(other)) ? 'EXTENDED' : 'CHANGED';
+    const change = written.size === 0 ? 'ADDED' : written.isSubsetOf(own) ? 'EXTENDED' : 'CHANGED';
     if (!read.every((other) => written.has(other))) report(`DEPENDENCY_ARRAY_${change}`, name);
   }
   for (const [name, read] of reader.dependentSchemas) {

@@ -55,7 +55,7 @@ export function compareValues(
   const missing = [...written].filter((key) => !read.has(key));
   if (missing.length === 0) return;
   found.report(
-    [...read].every((key) => written.has(key)) ? 'ENUM_ARRAY_NARROWED' : 'ENUM_ARRAY_CHANGED',
+    read.isSubsetOf(written) ? 'ENUM_ARRAY_NARROWED' : 'ENUM_ARRAY_CHANGED',
     below(found.path, keyword),
     `${excerpt(missing.join(', '))} is allowed in ${found.writer} and not in ${found.reader}.`,
     found.ifReaderIsNew('Keep the values.', 'Leave the new values out, or use the level BACKWARD.'),

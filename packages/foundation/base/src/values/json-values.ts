@@ -226,24 +226,15 @@ function traitsOf(sample: object, prototype: object): ClassTraits {
   return traits;
 }
 
-/** Writes each bigint, and with `marksNumbers` each number beyond 2^53, as a string with a mark. Then it removes marks and quotes. */
-function withDigits(value: unknown, replacer: Replacer, marksNumbers: boolean, mark = 'digits#'): string | undefined {
-  let marks = 0;
-  const text = JSON.stringify(value, function (this: unknown, name, original: unknown) {
+/** The compiler's types do not declare it. */
+declare const JSON: typeof globalThis.JSON & { rawJSON(text: string): unknown };
+
+/** Writes each bigint with its digits, and with `usesExponents` each number beyond 2^53 with an exponent. */
+function withDigits(value: unknown, replacer: Replacer, usesExponents: boolean): string | undefined {
+  return JSON.stringify(value, function (this: unknown, name, original: unknown) {
     const member = replacer.call(this, name, original);
-    const isLarge = marksNumbers && typeof member === 'number' && Math.abs(member) > safeMax;
-    if (!isLarge && typeof member !== 'bigint') return member;
-    marks++;
-    return `${mark}${isLarge ? member.toExponential() : String(member)}`;
-  }) as string | undefined;
-  if (text === undefined || marks === 0) return text;
-  const unmarked = text.replace(new RegExp(`"${mark}([-+.\\de]+)"`, 'g'), (_all, digits: string) => {
-    marks--;
-    return digits;
+    if (typeof member === 'bigint') return JSON.rawJSON(String(member));
+    const isLarge = usesExponents && typeof member === 'number' && Math.abs(member) > safeMax;
+    return isLarge ? JSON.rawJSON(member.toExponential()) : member;
   });
-  if (marks === 0) return unmarked;
-  // A string of the value resembles a marked number.
-  let longer = mark;
-  while (text.includes(longer)) longer += '#'.repeat(longer.length);
-  return withDigits(value, replacer, marksNumbers, longer);
 }

@@ -17,10 +17,8 @@ const put = (name: Uint8Array, value: Uint8Array): { kind: 'put'; key: Uint8Arra
   value,
 });
 
-async function keysOf(entries: ReturnType<KeyValueStore['entries']>): Promise<number[][]> {
-  const keys: number[][] = [];
-  for await (const [name] of entries) keys.push([...name]);
-  return keys;
+function keysOf(entries: ReturnType<KeyValueStore['entries']>): Promise<number[][]> {
+  return Array.fromAsync(entries, ([name]) => [...name]);
 }
 
 /** Declares the contract tests for the stores that `create` returns. */

@@ -53,12 +53,9 @@ interface Row {
 }
 
 async function list(prefix: string | undefined, flags: ListFlags, lock: boolean): Promise<void> {
-  const found: ElectionInfo[] = [];
   const waiting = flags.waiting === true ? waitingMax : 0;
-  await withCoordination(flags, async (coordination) => {
-    const wanted = { lock, waiting, stale: flags.stale === true, ...(prefix === undefined ? {} : { prefix }) };
-    for await (const election of coordination.elections(wanted)) found.push(election);
-  });
+  const wanted = { lock, waiting, stale: flags.stale === true, ...(prefix === undefined ? {} : { prefix }) };
+  const found = await withCoordination(flags, (coordination) => Array.fromAsync(coordination.elections(wanted)));
   if (flags.json === true) {
     printOutcome(flags, '', found.map(electionJson));
     return;

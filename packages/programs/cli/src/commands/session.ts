@@ -33,10 +33,8 @@ interface ListFlags extends ClientFlags {
 }
 
 async function list(flags: ListFlags): Promise<void> {
-  const all: SessionInfo[] = [];
-  await withCoordination(flags, async (coordination) => {
-    for await (const session of coordination.sessions({ stale: flags.stale === true })) all.push(session);
-  });
+  const stale = flags.stale === true;
+  const all = await withCoordination(flags, (coordination) => Array.fromAsync(coordination.sessions({ stale })));
   const { owner } = flags;
   const found = all.filter((session) => owner === undefined || [session.owner, ownerText(session)].includes(owner));
   if (found.length === 0 && flags.json !== true) {

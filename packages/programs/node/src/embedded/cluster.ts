@@ -104,10 +104,7 @@ class RunningCluster implements Cluster {
   readonly #parts: ClusterParts;
   readonly #clients = new OwnClients();
   readonly #restarts = new Set<Promise<Node>>();
-  #cancelRestarts: () => void = () => undefined;
-  readonly #stopRequested = new Promise<void>((resolve) => {
-    this.#cancelRestarts = resolve;
-  });
+  readonly #stopRequested = Promise.withResolvers<void>();
   #stopping: Promise<void> | undefined;
 
   constructor(parts: ClusterParts, nodes: readonly MachineNode[]) {
@@ -215,7 +212,7 @@ class RunningCluster implements Cluster {
 
   async #restart(index: number, { machine, settings }: Member): Promise<Node> {
     await this.nodes[index]?.stop();
-    const node = this.#withConnect(await machine.start(settings, this.#stopRequested));
+    const node = this.#withConnect(await machine.start(settings, this.#stopRequested.promise));
     this.nodes[index] = node;
     return node;
   }
@@ -225,7 +222,7 @@ class RunningCluster implements Cluster {
    * finish, and the last ones could not leave the cluster, because the metadata has no leader any more.
    */
   async #stop(): Promise<void> {
-    this.#cancelRestarts();
+    this.#stopRequested.resolve();
     await Promise.allSettled(this.#restarts);
     const { machines } = this.#parts;
     machines.heal();

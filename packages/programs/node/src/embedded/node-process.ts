@@ -5,20 +5,17 @@ import type { MachineNode } from './machine.ts';
 
 export class NodeProcess {
   readonly life: Life = new Life();
-  #reportEnd: () => void = () => undefined;
-  readonly #ended = new Promise<void>((resolve) => {
-    this.#reportEnd = resolve;
-  });
+  readonly #ended = Promise.withResolvers<void>();
 
   /** Ends the process. From now on, its code has no effect. */
   end(): void {
     this.life.end();
-    this.#reportEnd();
+    this.#ended.resolve();
   }
 
   /** Settles like the start of the node. Throws if the process ends before. */
   started<Started>(starting: Promise<Started>): Promise<Started> {
-    const killed = this.#ended.then((): never => {
+    const killed = this.#ended.promise.then((): never => {
       throw killedInStart();
     });
     return Promise.race([starting, killed]);
@@ -26,7 +23,7 @@ export class NodeProcess {
 
   /** Resolves when the node has stopped, or when the process has ended. */
   stopped(stopping: Promise<void>): Promise<void> {
-    return Promise.race([stopping, this.#ended]);
+    return Promise.race([stopping, this.#ended.promise]);
   }
 }
 

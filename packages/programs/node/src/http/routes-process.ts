@@ -149,9 +149,7 @@ async function inThisProcess({ unsentBytes }: RoutesMemory): Promise<RoutesProce
     sendTo((batch) => link.receive(batch)),
     unsentBytes,
   );
-  let kill = (): void => undefined;
-  const ended = new Promise<string>((resolve) => {
-    kill = () => resolve('the node stops');
-  });
+  const { promise: ended, resolve } = Promise.withResolvers<string>();
+  const kill = (): void => resolve('the node stops');
   return { link, ended, kill };
 }

@@ -213,10 +213,7 @@ async function startMeasured(
   const { hostSecret } = choice;
   const platform = { ...wrapped, rpc: sendingSecret(tls?.withPeerChannels(wrapped.rpc) ?? wrapped.rpc, hostSecret) };
   const directory = choice.memory === false ? resolve(settings.dataDir) : '/ottla';
-  let fail: (error: Error) => void = () => undefined;
-  const failed = new Promise<Error>((settle) => {
-    fail = settle;
-  });
+  const { promise: failed, resolve: fail } = Promise.withResolvers<Error>();
   const watch = new StartWatch(platform);
   void choice.stopRequested?.then(() => watch.stop());
   const state = new NodeStatus(settings, watch, metrics, new HttpSecurity(settings, tls, platform));

@@ -14,14 +14,12 @@ export interface Route extends Pick<MountPoint, 'handleMounted'> {
 export class CurrentNode {
   /** Undefined during a hand-over. */
   #route: Route | undefined;
-  #announce: (route: Route) => void = () => undefined;
-  #reject: (error: RpcError) => void = () => undefined;
   /** Pending exactly while `#route` is undefined and no failure is known. */
-  #next: Promise<Route> = this.#expectRoute();
+  #next = this.#expectRoute();
 
   /** Resolves at once, or at the end of a hand-over. */
   get route(): Promise<Route> {
-    return this.#next;
+    return this.#next.promise;
   }
 
   get isServed(): boolean {
@@ -30,7 +28,7 @@ export class CurrentNode {
 
   set(route: Route): void {
     this.#route = route;
-    this.#announce(route);
+    this.#next.resolve(route);
   }
 
   /** From now on, new calls wait for `set`. */
@@ -42,7 +40,7 @@ export class CurrentNode {
   /** No further node will come, so waiting calls and later ones fail. */
   end(reason: string): void {
     this.lose();
-    this.#reject(new RpcError('unavailable', reason, { isUnprocessed: true }));
+    this.#next.reject(new RpcError('unavailable', reason, { isUnprocessed: true }));
   }
 
   /** A shared node is the only one of its cluster, so each channel leads to it, whatever its address is. */
@@ -67,7 +65,7 @@ export class CurrentNode {
       unary: (method, request, callOptions = {}) => unaryCall(channel, method, request, callOptions),
       open: (method, handler, callOptions = {}) =>
         this.#route === undefined
-          ? holdCall(this.#next.then(channelTo), { method, handler, options: callOptions })
+          ? holdCall(this.#next.promise.then(channelTo), { method, handler, options: callOptions })
           : channelTo(this.#route).open(method, handler, callOptions),
       close: () => {
         isClosed = true;
@@ -77,13 +75,10 @@ export class CurrentNode {
     return channel;
   }
 
-  #expectRoute(): Promise<Route> {
-    const next = new Promise<Route>((resolve, reject) => {
-      this.#announce = resolve;
-      this.#reject = reject;
-    });
+  #expectRoute(): PromiseWithResolvers<Route> {
+    const next = Promise.withResolvers<Route>();
     // No call may be waiting when it rejects.
-    next.catch(() => undefined);
+    next.promise.catch(() => undefined);
     return next;
   }
 }

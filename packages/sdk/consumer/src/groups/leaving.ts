@@ -14,7 +14,7 @@ export class Leaving {
   readonly #coordinator: CoordinatorCalls;
   readonly #request: JoinRequest;
   readonly #timeoutTimer: Timer;
-  #resolve: () => void = () => undefined;
+  readonly #done = Promise.withResolvers<void>();
   #stream: RpcStream<JoinRequest> | undefined;
   #retryTimer: Timer | undefined;
   #attempts = 0;
@@ -24,9 +24,7 @@ export class Leaving {
     this.#connection = connection;
     this.#coordinator = coordinator;
     this.#request = request;
-    this.done = new Promise((resolve) => {
-      this.#resolve = resolve;
-    });
+    this.done = this.#done.promise;
     this.#timeoutTimer = connection.platform.timers.after(timeoutMs, () => this.cancel());
     this.#attempt();
   }
@@ -81,7 +79,7 @@ export class Leaving {
     this.#stream = undefined;
     this.#timeoutTimer.cancel();
     this.#retryTimer?.cancel();
-    this.#resolve();
+    this.#done.resolve();
   }
 }
 

@@ -37,7 +37,7 @@ export class SessionLife {
   readonly lost: Promise<SessionLostError>;
   readonly #caller: Caller;
   readonly #ending = abortController();
-  #reportLost: (error: SessionLostError) => void = () => undefined;
+  readonly #loss = Promise.withResolvers<SessionLostError>();
   #deadlineMs: number;
   #deadline: Timer | undefined;
   /** Undefined while a keep-alive is in flight. */
@@ -52,9 +52,7 @@ export class SessionLife {
     this.#caller = caller;
     this.id = id;
     this.timeoutMs = timeoutMs;
-    this.lost = new Promise((resolve) => {
-      this.#reportLost = resolve;
-    });
+    this.lost = this.#loss.promise;
     this.#deadlineMs = this.#deadlineFor(sentMs);
     this.#watchDeadline();
     this.#scheduleKeepAlive(sentMs + this.#intervalMs);
@@ -85,7 +83,7 @@ export class SessionLife {
     const message = `session ${this.id} is lost: ${why}; open another one and start again${advice}`;
     const error = new SessionLostError(message, { cause });
     this.#end(error);
-    this.#reportLost(error);
+    this.#loss.resolve(error);
   }
 
   /**

@@ -56,10 +56,7 @@ export class Instance {
   #fencedAtMs = -Infinity;
   #stopMember: ((timeoutMs?: number) => void) | undefined;
   #failure: { readonly error: unknown } | undefined;
-  #stopped: () => void = () => undefined;
-  readonly #stopping = new Promise<undefined>((resolve) => {
-    this.#stopped = () => resolve(undefined);
-  });
+  readonly #stopping = Promise.withResolvers<undefined>();
 
   static async open(input: InstanceInput): Promise<Instance> {
     const { stateDirectory, applicationId } = input.settings;
@@ -135,7 +132,7 @@ export class Instance {
   stop(timeoutMs?: number): void {
     this.#isClosing = true;
     this.#stopMember?.(timeoutMs);
-    this.#stopped();
+    this.#stopping.resolve(undefined);
   }
 
   /** Resolves when the instance reads the topics that its patterns match at present. It does not wait for the periodic check. */
@@ -151,11 +148,11 @@ export class Instance {
   async #serve(): Promise<void> {
     const { plan, platform, counts } = this.parts;
     for (let isFirst = true; ; isFirst = false) {
-      const layout = await Promise.race([this.#prepare(isFirst), this.#stopping]);
+      const layout = await Promise.race([this.#prepare(isFirst), this.#stopping.promise]);
       if (layout === undefined || this.parts.isClosing()) return;
       this.layout = layout;
       if (plan.stages.length === 0) {
-        await Promise.race([this.#stopping, new Promise<void>((resolve) => (this.#reload = resolve))]);
+        await Promise.race([this.#stopping.promise, new Promise<void>((resolve) => (this.#reload = resolve))]);
         if (this.parts.isClosing()) return;
         continue;
       }

@@ -14,7 +14,7 @@
  *
  * Nothing here is stored, and an aborted transaction changes nothing.
  */
-import type { Node, Source } from '../graph/graph.ts';
+import type { Source } from '../graph/graph.ts';
 import { repartitionLagMax } from '../limits.ts';
 import { OrderBoard, type OrderUpdates, type PartitionProgress, type Snapshot } from '../order/order-board.ts';
 import { type Clock, slowestOf, type TimeUpdate } from './clocks.ts';
