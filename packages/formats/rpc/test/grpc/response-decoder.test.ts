@@ -35,7 +35,7 @@ function busyDecoder(): ResponseDecoder {
 }
 
 it.each([
-  { besides: 'only frame headers', head: 9, middle: 9, tail: 9, isFreed: canFree },
+  { besides: 'only frame headers', head: 9, middle: 9, tail: 9, isFreed: true },
   { besides: 'a byte of another call first', head: 10, middle: 9, tail: 0, isFreed: false },
   { besides: 'a byte of another call between', head: 0, middle: 19, tail: 0, isFreed: false },
   { besides: 'a byte of another call last', head: 0, middle: 9, tail: 10, isFreed: false },
@@ -64,7 +64,7 @@ it('a server keeps a read that ends with the first bytes of the next request', (
   );
 
   expect(reads.flatMap((read) => decoder.write(read))).toEqual(messages);
-  expect(reads.map(({ length }) => length === 0)).toEqual([canFree, canFree, canFree, false]);
+  expect(reads.map(({ length }) => length === 0)).toEqual([true, true, true, false]);
 });
 
 const bytes: MessageCodec<Uint8Array> = { encode: (message) => message, decode: (encoded) => encoded };

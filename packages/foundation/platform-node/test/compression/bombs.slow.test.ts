@@ -56,7 +56,7 @@ describe('decompression', () => {
       Buffer.from([18 << 3]),
       Buffer.from('010000', 'hex'),
     ]);
-    expect(codeOf(CodecId.zstd, frame)).toBe('tooLarge');
+    expect(codeOf(CodecId.zstd, frame)).toBe('corrupt');
   });
 });
 
