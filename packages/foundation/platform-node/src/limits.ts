@@ -137,8 +137,13 @@ export const logPoolWaitMsMax = 1500;
 /** On Windows, the waits before a call is repeated whose file another program has open. After the last one, the call fails. */
 export const busyFileWaitsMs: readonly number[] = [1, 10, 50, 100, 250, 500, 1000, 1000];
 
+/** A larger block size of a volume may be only its preferred size of a transfer, so the system is asked for the real one. */
+export const plausibleBlockBytesMax: number = 64 * 1024;
+
 /** Fake timers that do not fire within this real time count as stopped, and the calls that wait for them reject. Tests time out after 5 s. */
 export const fakeTimersWaitMsMax = 1_000;
+/** Milliseconds between two checks for HTTP/2 connections with TLS that were reset during a write. */
+export const failedWriteCheckMs = 1_000;
 
 /** Timers with a shorter delay in milliseconds fire as soon as Node can. The others may fire a millisecond later, to share a wake-up. */
 export const shortTimerMsMax = 20;

@@ -14,6 +14,12 @@ import { dirname, join } from 'node:path';
 import { messageOf, NetworkError } from '@ottla/base';
 import { socketPathBytesMax } from '../limits.ts';
 
+/**
+ * After a `statSync` of a socket without `bigint`, Node 26.4, though no longer 26.8, leaves symbolic links unresolved in the next
+ * imports. With pnpm or workspaces, the application would then load a package twice.
+ */
+const statOptions = { bigint: true, throwIfNoEntry: false } as const;
+
 const temporaryPrefix = 'ottla-socket-';
 
 /** Listens at `path`, and replaces what an earlier process has left there. Throws a `NetworkError`. */
@@ -45,11 +51,14 @@ export async function listenOnSocket(server: Server, path: string): Promise<void
 
 /** The name to pass to `net.connect` for a socket of `listenOnSocket`. Throws the error of the system. */
 export function socketNameAt(path: string): string {
-  const found = statSync(path, { throwIfNoEntry: false });
+  const found = statSync(path, statOptions);
   if (found?.isFile() === true) {
     const name = readFileSync(path, 'utf8');
     // The file outlives a killed process. Once a reboot has removed the temporary folder, any user can create one with that name.
-    if (process.platform !== 'win32' && ![found.uid, process.geteuid?.()].includes(lstatSync(dirname(name)).uid))
+    if (
+      process.platform !== 'win32' &&
+      ![Number(found.uid), process.geteuid?.()].includes(lstatSync(dirname(name)).uid)
+    )
       throw new Error(`the socket ${name} belongs to another user than ${path}; restart the application`);
     return name;
   }
@@ -75,7 +84,7 @@ async function listenElsewhere(server: Server): Promise<string> {
 
 /** Removes the temporary folder of a process that was killed. In a copy of a directory, the file names the socket of the original. */
 function removeLeftOver(path: string): void {
-  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return;
+  if (statSync(path, statOptions)?.isFile() !== true) return;
   const name = readFileSync(path, 'utf8');
   if (!new RegExp(`/${temporaryPrefix}\\w{6}/socket$`).test(name)) return;
   const probe = connect(name, () => probe.destroy());

@@ -4,6 +4,7 @@ import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { checkServerIdentity, connect, type SecureContext, type TLSSocket } from 'node:tls';
 import { hostAndPort, NetworkError, type TlsClient } from '@ottla/base';
 import { tlsHandshakeMsMax } from '../limits.ts';
+import { closeAfterFailedWrite } from './failed-writes.ts';
 import { clientFault, isPlainServer, refusedClientFault } from './handshake-faults.ts';
 import { dnsNamesOf, type TlsMaterial } from './pem.ts';
 
@@ -36,6 +37,7 @@ export function createTlsClient(options: TlsClientOptions): TlsClient {
       try {
         const secured = await handshake(socket, options.servername ?? host, loaded.context, options);
         explainEarlyEnd(secured, () => `${head}: ${refusedClientFault(loaded.certificate)}`);
+        if (options.protocols?.includes('h2') ?? true) closeAfterFailedWrite(secured);
         return secured;
       } catch (error) {
         socket.destroy();

@@ -15,6 +15,7 @@ import {
 } from '@ottla/base';
 import { nodeClock } from '../clock.ts';
 import { plainRefusalMsMax, tlsHandshakeMsMax, tlsHandshakesMax } from '../limits.ts';
+import { closeAfterFailedWrite } from './failed-writes.ts';
 import { isHangUp, serverFault } from './handshake-faults.ts';
 import { dnsNamesOf } from './pem.ts';
 import { formerSubjectOf, subjectOf } from './subject.ts';
@@ -172,6 +173,7 @@ class Acceptor {
       socket[securityKey] = { protocol, ...identity, certificateNames };
     }
     socket.allowHalfOpen = port === 'kafka' || port === 'http';
+    if (port === 'grpc' || port === 'peer') closeAfterFailedWrite(socket);
     this.#removePending(rawOf(socket));
     this.#serve(socket);
   }

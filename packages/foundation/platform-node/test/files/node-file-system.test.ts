@@ -1,9 +1,10 @@
 /** The file port on a system that transfers less than requested, or fails (FAULT-68, FAULT-69, FAULT-70, FAULT-71). */
-import { mkdtemp, rm, symlink } from 'node:fs/promises';
+import { mkdtemp, rm, statfs, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { FileSystem } from '@ottla/base';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { blockBytesOf } from '../../src/files/volume-space.ts';
 import { createNodeFileSystem, nodeSystemCalls, type SystemCalls } from '../../src/index.ts';
 import { callsWith, shortCalls, systemError } from './faulty-calls.ts';
 
@@ -190,3 +191,11 @@ test('only on Windows, a rename is repeated while another program has the file o
 
   expect(codes).toEqual([]);
 });
+
+test.runIf(process.platform === 'linux')(
+  'the preferred size of a transfer is not taken for that of a block',
+  async () => {
+    expect(await blockBytesOf(root, { bsize: 2 ** 21, frsize: 512 })).toBe(512);
+    expect(await blockBytesOf(root, { bsize: 2 ** 21 })).toBe((await statfs(root)).bsize);
+  },
+);
