@@ -1,5 +1,6 @@
 export * from './bytes/node-byte-network.ts';
 export * from './cgroups.ts';
+export * from './check-runtime.ts';
 export * from './checksum/node-crc32c.ts';
 export * from './clock.ts';
 export { missingNativeModules } from './compression/native-module.ts';

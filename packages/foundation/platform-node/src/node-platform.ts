@@ -8,6 +8,7 @@ import {
   type RpcNetwork,
 } from '@ottla/base';
 import { nodeByteNetwork } from './bytes/node-byte-network.ts';
+import { checkRuntime } from './check-runtime.ts';
 import { nodeCrc32c } from './checksum/node-crc32c.ts';
 import { nodeClock } from './clock.ts';
 import { createNodeCompression } from './compression/node-compression.ts';
@@ -30,13 +31,6 @@ export interface NodePlatformOptions {
   readonly workerEntry?: URL;
   /** Ports that replace those for Node, such as the memory file system. */
   readonly overrides?: Partial<Omit<Platform, 'rpc' | 'logger' | 'metrics'>>;
-}
-
-/** Throws on a Node before 26, which would fail later at a missing method. npm only warns of `engines`. */
-export function checkRuntime(): void {
-  // This method is new in Node 26. The version itself says little under Bun.
-  if (!('getOrInsert' in Map.prototype))
-    throw new Error(`Ottla needs Node 26 or newer, and this is ${process.version}; install a newer Node`);
 }
 
 /** Creates the platform of a process. Nothing is opened or loaded before its first use. */
