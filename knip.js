@@ -10,7 +10,6 @@ export default {
   // Found at run time by name: native codecs.
   ignoreDependencies: [
     '@node-rs/crc32',
-    '@toondepauw/node-zstd',
     'snappy',
   ],
   workspaces: {

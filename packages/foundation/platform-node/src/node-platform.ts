@@ -8,6 +8,7 @@ import {
   type RpcNetwork,
 } from '@ottla/base';
 import { nodeByteNetwork } from './bytes/node-byte-network.ts';
+import { checkRuntime } from './check-runtime.ts';
 import { nodeCrc32c } from './checksum/node-crc32c.ts';
 import { nodeClock } from './clock.ts';
 import { createNodeCompression } from './compression/node-compression.ts';
@@ -34,6 +35,7 @@ export interface NodePlatformOptions {
 
 /** Creates the platform of a process. Nothing is opened or loaded before its first use. */
 export function createNodePlatform(options: NodePlatformOptions): Platform {
+  checkRuntime();
   const tools = { compression: createNodeCompression(), crc32c: nodeCrc32c };
   const parts: Omit<Platform, 'rpc'> = {
     clock: nodeClock,

@@ -15,8 +15,8 @@ import { messageOf, NetworkError } from '@ottla/base';
 import { socketPathBytesMax } from '../limits.ts';
 
 /**
- * After a `statSync` of a socket without `bigint`, Node 20 leaves symbolic links unresolved in the next imports. With pnpm or workspaces,
- * the application would then load a package twice.
+ * After a `statSync` of a socket without `bigint`, Node 26.4, though no longer 26.8, leaves symbolic links unresolved in the next
+ * imports. With pnpm or workspaces, the application would then load a package twice.
  */
 const statOptions = { bigint: true, throwIfNoEntry: false } as const;
 
@@ -62,7 +62,7 @@ export function socketNameAt(path: string): string {
       throw new Error(`the socket ${name} belongs to another user than ${path}; restart the application`);
     return name;
   }
-  // Node 20 would cut the path, and so connect to another socket.
+  // The error of the system, EINVAL, would not say what to do.
   if (!fits(path))
     throw new Error(`${path} is missing, or too long for a socket; reach its directory by the same path as the node`);
   return path;

@@ -1,4 +1,4 @@
-/** Socket reads are freed, but never while a stream or Node still needs them. Node 20 frees none. */
+/** Socket reads are freed, but never while a stream or Node still needs them. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { connect as connectTls, createServer } from 'node:tls';
@@ -11,7 +11,6 @@ import { ResponseDecoder } from '../../src/grpc/response-decoder.ts';
 import { createGrpcNetwork } from '../../src/index.ts';
 import { clock, timers } from '../real-ports.ts';
 
-const canFree = 'transfer' in ArrayBuffer.prototype;
 const host = '127.0.0.1';
 const messageBytesMax = 1_000_000;
 
@@ -36,7 +35,7 @@ function busyDecoder(): ResponseDecoder {
 }
 
 it.each([
-  { besides: 'only frame headers', head: 9, middle: 9, tail: 9, isFreed: canFree },
+  { besides: 'only frame headers', head: 9, middle: 9, tail: 9, isFreed: true },
   { besides: 'a byte of another call first', head: 10, middle: 9, tail: 0, isFreed: false },
   { besides: 'a byte of another call between', head: 0, middle: 19, tail: 0, isFreed: false },
   { besides: 'a byte of another call last', head: 0, middle: 9, tail: 10, isFreed: false },
@@ -65,7 +64,7 @@ it('a server keeps a read that ends with the first bytes of the next request', (
   );
 
   expect(reads.flatMap((read) => decoder.write(read))).toEqual(messages);
-  expect(reads.map(({ length }) => length === 0)).toEqual([canFree, canFree, canFree, false]);
+  expect(reads.map(({ length }) => length === 0)).toEqual([true, true, true, false]);
 });
 
 const bytes: MessageCodec<Uint8Array> = { encode: (message) => message, decode: (encoded) => encoded };
@@ -192,18 +191,14 @@ it.each(['plain text', 'TLS'])('interleaved requests reach a server intact in %s
   expect(await Promise.all([1, 2, 3].map(isEchoed))).toEqual([true, true, true]);
 });
 
-// Node 20 cannot free a buffer. CI also runs this file on newer lines.
-it.each(canFree ? ['plain text', 'TLS'] : [])(
-  'the reads of two interleaved calls are freed in %s',
-  async (protocol) => {
-    const channel = await openChannel(protocol);
-    const transfer = vi.spyOn(ArrayBuffer.prototype as unknown as { transfer(): unknown }, 'transfer');
-    onTestFinished(() => transfer.mockRestore());
+it.each(['plain text', 'TLS'])('the reads of two interleaved calls are freed in %s', async (protocol) => {
+  const channel = await openChannel(protocol);
+  const transfer = vi.spyOn(ArrayBuffer.prototype, 'transfer');
+  onTestFinished(() => transfer.mockRestore());
 
-    expect(await Promise.all([receive(channel, 1), receive(channel, 2)])).toEqual([true, true]);
+  expect(await Promise.all([receive(channel, 1), receive(channel, 2)])).toEqual([true, true]);
 
-    // A read has at most 64 KiB.
-    const readsMin = Buffer.concat([1, 2].flatMap(messagesOf)).length / 65_536;
-    expect(transfer.mock.calls.length).toBeGreaterThan(readsMin / 2);
-  },
-);
+  // A read has at most 64 KiB.
+  const readsMin = Buffer.concat([1, 2].flatMap(messagesOf)).length / 65_536;
+  expect(transfer.mock.calls.length).toBeGreaterThan(readsMin / 2);
+});

@@ -1,5 +1,5 @@
 /**
- * The space of a volume. Linux counts its blocks in units of `frsize`, which older versions of Node do not report. `bsize` is usually
+ * The space of a volume. Linux counts its blocks in units of `frsize`, which Node 26.0 does not report. `bsize` is usually
  * the same, but the mounts of Docker Desktop have 1 MiB there, and blocks of 4 KiB.
  */
 import fsPromises from 'node:fs/promises';

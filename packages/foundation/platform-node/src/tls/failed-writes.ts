@@ -1,7 +1,7 @@
 /**
- * Closes TLS connections of HTTP/2 that were reset during a write. In Node 20, the session ignores the error, waits forever for its next
- * write, and no longer reads. Not even `session.destroy()` closes the socket. A client would stall until its keep-alive fails, and a
- * server could not shut down.
+ * Closes TLS connections of HTTP/2 that were reset during a write. In Node 26.8, though no longer in 26.12, the session ignores the error,
+ * waits forever for its next write, and no longer reads. Not even `session.destroy()` closes the socket. A client would stall until its
+ * keep-alive fails, and a server could not shut down.
  */
 import type { TLSSocket } from 'node:tls';
 import { failedWriteCheckMs } from '../limits.ts';
