@@ -125,7 +125,7 @@ test('a restore for several nodes advises the start that they can join', async (
   const { out } = await ottla('restore', url, '--data-dir', dataDir, '--nodes', '1,2,3');
 
   expect(out).toContain('add --host 0.0.0.0 --advertised-host HOST');
-  expect(out).toContain(`run: ottla start --data-dir ${dataDir}\n`);
+  expect(out).toContain(`run: ottla start --data-dir '${dataDir}'\n`);
 });
 
 test('a second return to the same point fails, until the command reports that it is meant', async () => {

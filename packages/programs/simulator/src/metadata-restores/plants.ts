@@ -2,11 +2,10 @@
  * Deliberate bugs for the runs in which voters start from older copies of their disks. Each removes a protection against a fork, in which
  * nodes commit different entries at one position of the metadata log. The simulation must find them.
  */
-import type { RpcNetwork } from '@ottla/base';
+import type { RpcNetwork, RpcRegistration, RpcStream } from '@ottla/base';
 import { introductionService } from '@ottla/rpc';
 import type { MetadataPlant } from '../metadata/plant.ts';
 import { changedFollower } from '../metadata/plants.ts';
-import { interceptCalls } from '../plants/intercept-calls.ts';
 
 /** After a restore, voters must jump to a new range of Raft terms (a generation). This log does not. */
 const withOldTerms: NonNullable<MetadataPlant['log']> = (log) =>
@@ -27,7 +26,28 @@ export const restorePlants: readonly MetadataPlant[] = [
   },
 ];
 
-/** The node gets no checksums from its peers, as if they ran a version that has none. It then accepts its own metadata. */
+/** The node asks itself for the checksums of its peers, so it always accepts its own metadata. */
 function withoutChecksums(rpc: RpcNetwork): RpcNetwork {
-  return interceptCalls(rpc, introductionService.compareMetadata, undefined);
+  const { path } = introductionService.compareMetadata;
+  let own: RpcRegistration | undefined;
+  const askItself = (request: unknown): Promise<never> =>
+    new Promise((resolve, reject) => {
+      const stream = { write: resolve, end: () => undefined, abort: reject } as unknown as RpcStream<unknown>;
+      const serving = own?.handler(stream, { peer: 'itself', metadata: new Map(), deadlineMs: undefined });
+      serving?.message(request);
+    });
+  return {
+    listen: (options, registrations) => {
+      own = registrations.find(({ method }) => method.path === path) ?? own;
+      return rpc.listen(options, registrations);
+    },
+    channel: (options) => {
+      const channel = rpc.channel(options);
+      return {
+        ...channel,
+        unary: (method, request, call) =>
+          method.path === path ? askItself(request) : channel.unary(method, request, call),
+      };
+    },
+  };
 }

@@ -28,12 +28,14 @@ export const mistakePlants: readonly (Plant & { readonly story: Story })[] = [
     mistake: 'a copy of a broker gets its place while the original runs',
     story: { layout: 'brokers', minInsyncReplicas: 2, mistakes: ['clone'] },
     metadataPlanner: ignoringMarks,
-    // All processes of another node appear the same. The first node must still recognise itself, or no cluster starts.
+    // No node asks which process the voters reach under its id, and all processes of another node appear the same.
+    // The first node must still recognise itself, or no cluster starts.
     rpc: withUnary((channel) => async (method, request, options) => {
+      if (method.path === introductionService.probeBack.path) throw new RpcError('unavailable', 'not asked');
       const response = await channel.unary(method, request, options);
       const { nodeId } = response as { readonly nodeId?: number };
       if (nodeId !== undefined && nodeId === (request as { readonly nodeId?: number }).nodeId) return response;
-      return method.path.includes('.Introduction/') ? { ...response, processId: '', address: '' } : response;
+      return method.path.includes('.Introduction/') ? { ...response, processId: '' } : response;
     }),
   },
   {

@@ -5,7 +5,7 @@ import type { RpcChannel, RpcMethod, RpcNetwork } from '@ottla/base';
 export function interceptCalls<Request, Response>(
   rpc: RpcNetwork,
   { path }: RpcMethod<Request, Response>,
-  response: Response | undefined,
+  response: Response,
 ): RpcNetwork {
   const intercepting = (channel: RpcChannel): RpcChannel => ({
     ...channel,

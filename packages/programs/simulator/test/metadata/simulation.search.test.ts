@@ -16,11 +16,11 @@ it('is the same for the same seed, and finds no violation', async () => {
 }, 120_000);
 
 it('restored copies fork a cluster only if it lacks generations in its terms and comparisons', async () => {
-  const guarded = await metadataRestoresScenario.run(2, {});
-  const unguarded = await metadataRestoresScenario.run(2, { plant: 'unguarded-restore' });
+  const guarded = await metadataRestoresScenario.run(6, {});
+  const unguarded = await metadataRestoresScenario.run(6, { plant: 'unguarded-restore' });
 
   expect(guarded.violations).toEqual([]);
-  expect(unguarded.violations).not.toEqual([]);
+  expect(unguarded.violations.map(({ invariant }) => invariant)).toContain('equal-states');
 }, 120_000);
 
 /** The number of seeds for these planted bugs. `--plant all` searches for all of them. */
