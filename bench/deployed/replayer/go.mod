@@ -1,3 +1,3 @@
 module ottla.dev/bench/replayer
 
-go 1.22
+go 1.27

@@ -6,7 +6,7 @@ import type { Found } from '../../support/requirements.ts';
 import { sized } from '../../support/settings.ts';
 import { expectExit, testWithNode } from '../../support/test.ts';
 
-const franzGo = 'github.com/twmb/franz-go@v1.22.3';
+const franzGo = 'github.com/twmb/franz-go@v1.22.6';
 /** As docs/reference/kafka-compatibility.md says. One missing API lowers it by many versions. */
 const guessedVersion = 'at least v3.9';
 const goTests = ['TestShareGroupETL', 'TestShareGroupAckOnClose', 'TestShareGroupOffsetsAdmin'];
