@@ -2,7 +2,7 @@
  * The two partitioners of clients. They are implemented again here, independently of the product, so that the matrix
  * knows the expected partition of every record of every writer.
  */
-import { crc32 } from './crc32.ts';
+import { crc32 } from 'node:zlib';
 
 const seed = 0x9747b28c;
 const multiplier = 0x5bd1e995;

@@ -25,10 +25,6 @@ export async function expectEqualRecords(
 ): Promise<void> {
   const { records, origin } = loadDataset(count);
   console.log(`${name}: ${origin}, ${partitions} partitions`);
-  for (const { cannotRead } of participants) {
-    const met = [...cannotRead].filter(([topic]) => participants.some((writer) => topic.startsWith(`${writer.name} `)));
-    for (const [topic, why] of met) console.log(`UNSUPPORTED reading ${topic}: ${why}`);
-  }
 
   const rows = await runMatrix(listenersOf(node), { participants, records, partitions, workers });
 

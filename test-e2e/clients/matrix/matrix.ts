@@ -159,8 +159,7 @@ class MatrixRun {
 
 /** Every client reads the topics of the others, in its supported codecs. */
 function shouldRead(reader: Participant, { writer, codec, written }: MatrixRow): boolean {
-  if (writer === reader.name || written.error !== undefined || !reader.reads.includes(codec)) return false;
-  return !reader.cannotRead.has(`${writer} ${codec}`);
+  return writer !== reader.name && written.error === undefined && reader.reads.includes(codec);
 }
 
 const topicOf = (writer: string, codec: Codec): string => `e2e-${writer}-${codec}`;

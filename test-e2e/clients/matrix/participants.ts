@@ -6,7 +6,6 @@ import { crc32Partition, murmur2Partition } from '../../support/partitioners.ts'
 import { root } from '../../support/processes.ts';
 import { type Found, findGoClients, findKcat, findPython } from '../../support/requirements.ts';
 import type { Codec } from './driver.ts';
-import { platformaticHas } from './platformatic-client.ts';
 
 /** One client of the matrix. */
 export interface Participant {
@@ -20,8 +19,6 @@ export interface Participant {
   readonly reads: readonly Codec[];
   /** Whether it reads as a consumer group with several members. */
   readonly isGroup: boolean;
-  /** Topics (`writer codec`) that it cannot read from any broker, and the reason in the client. */
-  readonly cannotRead: ReadonlyMap<string, string>;
   readonly partition: (key: Buffer, partitions: number) => number;
   readonly headers: (record: PackageRecord) => readonly HeaderPair[];
 }
@@ -47,39 +44,22 @@ function participant(name: string, command: readonly string[], rest: Partial<Par
     writes: allCodecs,
     reads: allCodecs,
     isGroup: false,
-    cannotRead: new Map<string, string>(),
     partition: murmur2Partition,
     headers: sectionHeader,
   } as const;
   return { name, command, ...usual, ...rest };
 }
 
-/**
- * Java, kafka-python and the Go clients use their own stream format for snappy blocks, which the decoder of this client does not
- * support.
- */
-const platformaticCannotRead = new Map(
-  ['kafka-python snappy', 'kafka-go snappy', 'sarama snappy'].map((topic) => [
-    topic,
-    'platformatic reads raw snappy only, not the block stream',
-  ]),
-);
-
 /** The clients that need only Node and npm. */
 export function nodeParticipants(): Participant[] {
-  const platformaticCodecs = allCodecs.filter(platformaticHas);
-  const platformatic = { ...group, reads: platformaticCodecs, cannotRead: platformaticCannotRead };
-  const present = [
+  return [
     participant('kafkajs', nodeDriver('kafkajs'), group),
-    participant('platformatic', nodeDriver('platformatic'), { ...platformatic, writes: platformaticCodecs }),
-    participant('platformatic-consumer', nodeDriver('platformatic-consumer'), { ...platformatic, writes: [] }),
+    participant('platformatic', nodeDriver('platformatic'), group),
+    participant('platformatic-consumer', nodeDriver('platformatic-consumer'), { ...group, writes: [] }),
     participant('ottla-sdk', nodeDriver('sdk'), { ...group, listener: 'grpc' }),
     // The protocol of a group does not depend on the codec.
     participant('mixed', nodeDriver('mixed'), { ...group, listener: 'both', writes: [], reads: ['none'] }),
   ];
-  if (!platformaticCodecs.includes('zstd'))
-    console.log(`UNSUPPORTED platformatic neither writes nor reads zstd: Node ${process.version} has no zstd`);
-  return present;
 }
 
 /** The command line client, and the clients that do not run on Node. */

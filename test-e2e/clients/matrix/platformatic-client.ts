@@ -1,5 +1,5 @@
 /** @platformatic/kafka: its producer writes, and its consumers read as a group, with both protocols. */
-import { Consumer, compatibilityPartitioner, compressionsAlgorithms, Producer } from '@platformatic/kafka';
+import { Consumer, compatibilityPartitioner, Producer } from '@platformatic/kafka';
 import { readDataset } from '../../support/dataset.ts';
 import type { HeaderPair } from '../../support/digest.ts';
 import { type Driver, type WriteRequest, writeChunk } from './driver.ts';
@@ -13,9 +13,6 @@ const options = (bootstrap: string) => ({
   timeout: 30_000,
   retries: 3,
 });
-
-/** The codecs that it supports with this version of Node (zstd needs a newer one than 20). */
-export const platformaticHas = (codec: WriteRequest['codec']): boolean => compressionsAlgorithms[codec].available;
 
 async function write({ bootstrap, topic, codec, input }: WriteRequest): Promise<number> {
   const partitioner = compatibilityPartitioner as never;
