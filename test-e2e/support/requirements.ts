@@ -7,6 +7,7 @@ import { existsSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename } from 'node:path';
 import { hasProgram, root, runToEnd } from './processes.ts';
+import { pythonWith } from './python-environment.ts';
 
 /** An available requirement, or the reason why it is missing. */
 export type Found<T> = { readonly found: T } | { readonly missing: string };
@@ -78,31 +79,9 @@ let python: Promise<Found<string>> | undefined;
 
 /** A Python with the client libraries. `OTTLA_E2E_PYTHON` can name one that has them. */
 export function findPython(): Promise<Found<string>> {
-  python ??= preparePython();
-  return python;
-}
-
-async function preparePython(): Promise<Found<string>> {
   const given = process.env['OTTLA_E2E_PYTHON'];
-  if (given !== undefined) return { found: given };
-  if (!hasProgram('python3')) return { missing: 'python3 is not installed' };
-  const folder = `${root}.cache/e2e-python`;
-  const program = `${folder}/bin/python`;
-  if (!existsSync(`${folder}/bin/pip`)) {
-    const made = await runToEnd(['python3', '-m', 'venv', '--clear', folder], { timeoutMs: installTimeoutMs });
-    if (made.code !== 0)
-      return {
-        missing: `python3 -m venv failed (Debian package python3-venv): ${lastLine(made.stdout + made.stderr)}`,
-      };
-  }
-  if ((await runToEnd([program, '-c', 'import confluent_kafka, kafka, snappy, lz4, zstandard, grpc_tools'])).code === 0)
-    return { found: program };
-  const installed = await runToEnd([program, '-m', 'pip', 'install', '-q', ...pythonPackages], {
-    timeoutMs: installTimeoutMs,
-  });
-  return installed.code === 0
-    ? { found: program }
-    : { missing: `pip could not install the clients: ${lastLine(installed.stderr)}` };
+  python ??= given === undefined ? pythonWith('e2e-python', pythonPackages) : Promise.resolve({ found: given });
+  return python;
 }
 
 const lastLine = (text: string): string => text.trim().split('\n').at(-1) ?? '';

@@ -2,6 +2,7 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { type Finished, hasProgram, root, runToEnd } from '../../support/processes.ts';
+import { pythonWith } from '../../support/python-environment.ts';
 import type { Found } from '../../support/requirements.ts';
 
 const javaScriptClient = '@confluentinc/schemaregistry@1.10.1';
@@ -21,16 +22,7 @@ export async function findConfluentJavaScript(): Promise<Found<string>> {
 export const requireFrom = (folder: string, name: string): unknown => createRequire(`${folder}/package.json`)(name);
 
 /** A Python with Confluent's client. */
-export async function findConfluentPython(): Promise<Found<string>> {
-  if (!hasProgram('python3')) return { missing: 'python3 is not installed' };
-  const folder = `${root}.cache/e2e-schemas-python`;
-  const python = `${folder}/bin/python`;
-  const installed = await installOnce(folder, pythonClient, async () => {
-    const made = await runToEnd(['python3', '-m', 'venv', '--clear', folder]);
-    return made.code === 0 ? runToEnd([python, '-m', 'pip', 'install', '-q', '--no-compile', pythonClient]) : made;
-  });
-  return 'found' in installed ? { found: python } : installed;
-}
+export const findConfluentPython = (): Promise<Found<string>> => pythonWith('e2e-schemas-python', [pythonClient]);
 
 /** The program with franz-go's registry client. */
 export async function findFranzGo(): Promise<Found<string>> {

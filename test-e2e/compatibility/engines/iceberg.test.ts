@@ -10,9 +10,10 @@ import { allReportInSync } from '../../support/cluster/under-replicated.ts';
 import { guideBlocks, guideCommands } from '../../support/guide-blocks.ts';
 import { endWithUs, gatherOutput } from '../../support/node-process.ts';
 import { freePort } from '../../support/ports.ts';
-import { hasProgram, root, runToEnd } from '../../support/processes.ts';
+import { runToEnd } from '../../support/processes.ts';
 import { lightJava } from '../../support/programs/java.ts';
 import { findIcebergSink, findKafkaConnect, icebergArtifacts } from '../../support/programs/kafka-distribution.ts';
+import { pythonWith } from '../../support/python-environment.ts';
 import type { Found } from '../../support/requirements.ts';
 import { test } from '../../support/test.ts';
 import { sleep, until } from '../../support/wait.ts';
@@ -131,15 +132,7 @@ function startWorker(classPath: string, folder: string, files: readonly string[]
 }
 
 /** A Python with the guide's PyIceberg. It has an environment of its own, because other suites need another version of pyarrow. */
-async function findPyIceberg(): Promise<Found<string>> {
-  if (!hasProgram('python3')) return { missing: 'python3 is not installed' };
+function findPyIceberg(): Promise<Found<string>> {
   const [, wanted = ''] = /^pip install '(.*)'$/m.exec(guideBlocks(page, 'sh').join('')) ?? [];
-  const folder = `${root}.cache/e2e-pyiceberg`;
-  const python = `${folder}/bin/python`;
-  const install = [python, '-m', 'pip', 'install', '-q', wanted];
-  for (const command of hasProgram(python) ? [install] : [['python3', '-m', 'venv', folder], install]) {
-    const { code, stderr } = await runToEnd(command, { timeoutMs: 600_000 });
-    if (code !== 0) return { missing: `PyIceberg could not be installed: ${stderr.trim().split('\n').at(-1) ?? ''}` };
-  }
-  return { found: python };
+  return pythonWith('e2e-pyiceberg', [wanted]);
 }

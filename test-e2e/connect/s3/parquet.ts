@@ -1,9 +1,9 @@
 /** Parquet objects of the S3 sink, as pyarrow reads them. */
 import { deepStrictEqual, match } from 'node:assert';
-import { existsSync, writeFileSync } from 'node:fs';
 import { decimalSchema, logicalNames, type Schema, SinkHarness } from '@ottla/connect';
-import { root, runToEnd } from '../../support/processes.ts';
+import { runToEnd } from '../../support/processes.ts';
 import type { SeaweedFs } from '../../support/programs/seaweedfs.ts';
+import { pythonWith } from '../../support/python-environment.ts';
 import type { Found } from '../../support/requirements.ts';
 import { range, s3Sink } from './objects.ts';
 
@@ -42,16 +42,7 @@ const columns: readonly (readonly [name: string, schema: Schema, value: unknown,
 ];
 
 /** A Python with pyarrow, which is installed into `.cache/` at its first use. */
-export async function findPyarrow(): Promise<Found<string>> {
-  const folder = `${root}.cache/e2e-pyarrow`;
-  const [found, mark] = [`${folder}/bin/python`, `${folder}/installed-${pyarrow}`];
-  if (existsSync(mark)) return { found };
-  await runToEnd(['python3', '-m', 'venv', '--clear', folder]);
-  const { code, stderr } = await runToEnd([found, '-m', 'pip', 'install', '-q', '--no-compile', pyarrow]);
-  if (code !== 0) return { missing: `pyarrow could not be installed: ${stderr.slice(-500)}` };
-  writeFileSync(mark, '');
-  return { found };
-}
+export const findPyarrow = (): Promise<Found<string>> => pythonWith('e2e-pyarrow', [pyarrow]);
 
 /** Each type, required and then optional, in each codec. A record that does not fit its schema is rejected alone. */
 export async function checkParquet(store: SeaweedFs, python: string): Promise<void> {
