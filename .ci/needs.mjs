@@ -10,7 +10,6 @@ const image = 'ottla-ci';
 
 const has = (program) => spawnSync('sh', ['-c', `command -v ${program}`]).status === 0;
 const fetched = (name) => `node_modules/.bin/tsx --conditions=@ottla/source test-e2e/support/fetch.ts ${name}`;
-const java = has('mvn') && has('javac') ? [] : ['default-jdk-headless', 'maven'];
 // Debian's containerd would replace that of Docker's own packages.
 const containerd = has('containerd') ? [] : ['containerd', 'runc'];
 
@@ -22,6 +21,15 @@ function program(name, packageName, folderName = packageName.split('=')[0]) {
     install: `[ -x '${folder}/bin/${name}' ] || micromamba create -y -q -p '${folder}' -c conda-forge ${packageName}`,
     path: `${folder}/bin`,
   };
+}
+
+// Debian's Java is older than 25.
+const java = program('mvn', 'openjdk=25 maven');
+
+/** Maven fetches these jars during the installation, so it needs the PATH of the part. */
+function jars(name) {
+  if (java.install === undefined) return { install: fetched(name) };
+  return { ...java, install: `${java.install}; PATH="$PATH:${java.path}" ${fetched(name)}` };
 }
 
 /**
@@ -40,11 +48,11 @@ const needs = {
   testssl: { debian: ['testssl.sh'] },
   wine: { debian: ['wine', 'wine64', 'binutils'] },
   qemu: { debian: ['qemu-user', 'libstdc++6-arm64-cross', 'libatomic1-arm64-cross'] },
-  java: { debian: java },
-  python: { debian: ['python3', 'python3-venv'], install: fetched('python') },
-  kafka: { debian: java, install: fetched('kafka') },
-  'kafka-streams': { debian: java, install: fetched('kafka-streams') },
-  'kafka-connect': { debian: java, install: fetched('kafka-connect') },
+  java,
+  python: { install: fetched('python') },
+  kafka: jars('kafka'),
+  'kafka-streams': jars('kafka-streams'),
+  'kafka-connect': jars('kafka-connect'),
   'new-postgres': { install: fetched('new-postgres') },
   opensearch: { install: fetched('opensearch') },
   mongodb: { install: fetched('mongodb') },
@@ -62,7 +70,6 @@ const needs = {
   },
   compose: program('docker-compose', 'docker-compose'),
   registry: { debian: ['docker-registry'] },
-  pip: { debian: ['python3-pip'] },
   helm: program('helm', 'kubernetes-helm'),
   image: { debian: has('dockerd') ? [] : ['docker.io', 'iptables'], prepare: buildImage },
 };

@@ -238,7 +238,7 @@ const furtherParts = [
   suites('kubernetes', 'deploy/kubernetes/kubernetes', { needs: 'control-plane helm' }),
   ...['overlay-pods', 'helm-pods', 'helm-operations'].map(onKubernetes),
   suites('helm', 'deploy/helm/', { needs: 'control-plane helm' }),
-  suites('image', 'deploy/image/', { needs: 'image compose kcat databases pip java go' }),
+  suites('image', 'deploy/image/', { needs: 'image compose kcat databases python java go' }),
   suites('publish', 'deploy/publish/', { needs: `${kubernetesNeeds} registry` }),
   suites('stops', 'cluster/replication/stops', { needs: 'python' }),
   suites('brokers', 'cluster/brokers/', { needs: 'namespaces faults', uses: waiting }),

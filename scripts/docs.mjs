@@ -27,8 +27,7 @@ async function install() {
   const lock = readFileSync(join(root, 'docs/package-lock.json'), 'utf8');
   const marker = join(root, 'docs/node_modules/.installed-lock');
   if (existsSync(marker) && readFileSync(marker, 'utf8') === lock) return 0;
-  // Mermaid declares Node 22, but it only runs in the browser.
-  const code = await run(npm(), ['ci', '--prefix', 'docs', '--ignore-scripts', '--no-engine-strict'], { quiet: true });
+  const code = await run(npm(), ['ci', '--prefix', 'docs', '--ignore-scripts'], { quiet: true });
   if (code === 0) writeFileSync(marker, lock);
   return code;
 }

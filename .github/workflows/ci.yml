@@ -44,7 +44,7 @@ jobs:
     timeout-minutes: 200
     # The suites need Debian and root: they mount volumes, and start a Docker engine, whose files cannot lie on an overlay.
     container:
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init
       volumes: [/tmp]
     steps:
@@ -58,6 +58,10 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
+      # Debian's GCC is too old for C23.
+      - run: |
+          micromamba create -y -q -p /opt/gcc -c conda-forge gcc=16
+          ln -s /opt/gcc/bin/gcc /usr/local/bin/cc
       - run: .ci/run ${FULL:+"$FULL"} --install-tier --only "$PART"
         env:
           PART: ${{ matrix.part }}
@@ -79,7 +83,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci
       - run: npm run campaign -- --minutes 120
 

@@ -32,7 +32,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 22
+          node-version: 26
       # The runner ends the node with the job.
       - if: matrix.check == 'start'
         run: |

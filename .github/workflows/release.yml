@@ -40,7 +40,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - uses: azure/setup-helm@v5
       - uses: mamba-org/setup-micromamba@v3
         with:
@@ -85,7 +85,7 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           # Its npm exchanges the identity of this job for a token, which needs npm 11.5.1.
-          node-version: 24
+          node-version: 26
       - uses: azure/setup-helm@v5
       - uses: actions/download-artifact@v8
         with:

@@ -36,7 +36,7 @@ export async function findOpenLoop(): Promise<Found<string>> {
   if (existsSync(program) && statSync(program).mtimeMs >= statSync(source).mtimeMs) return { found: program };
   if (!hasProgram('cc')) return { missing: 'latency beside Kafka needs a C compiler: there is no cc on the path' };
   mkdirSync(folder, { recursive: true });
-  const { code, stderr } = await runToEnd(['cc', '-O2', '-o', program, source, '-lrdkafka', '-lpthread']);
+  const { code, stderr } = await runToEnd(['cc', '-std=c23', '-O2', '-o', program, source, '-lrdkafka', '-lpthread']);
   if (code === 0) return { found: program };
   return {
     missing: `latency beside Kafka needs librdkafka with its headers (Debian package librdkafka-dev): ${stderr.trim().split('\n')[0] ?? ''}`,

@@ -7,6 +7,7 @@
  * The topic has one partition and is empty. Prints a line for each record after the warm-up: microseconds until it was
  * acknowledged, microseconds until it was consumed. With `produce` there is no consumer.
  */
+#define _GNU_SOURCE
 #include <librdkafka/rdkafka.h>
 #include <pthread.h>
 #include <stdint.h>
@@ -26,7 +27,7 @@ static volatile long acked;
 static volatile int failed;
 static int produces_only;
 
-static int64_t now_ns(void) {
+static int64_t now_ns() {
   struct timespec now;
   clock_gettime(CLOCK_MONOTONIC, &now);
   return (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
@@ -42,9 +43,7 @@ static void set(rd_kafka_conf_t *conf, const char *name, const char *value) {
   }
 }
 
-static void delivered(rd_kafka_t *handle, const rd_kafka_message_t *message, void *opaque) {
-  (void)handle;
-  (void)opaque;
+static void delivered(rd_kafka_t *, const rd_kafka_message_t *message, void *) {
   if (message->err) {
     fprintf(stderr, "a record was not stored: %s\n", rd_kafka_err2str(message->err));
     failed = 1;
@@ -74,7 +73,7 @@ static rd_kafka_t *open_handle(rd_kafka_type_t type) {
     set(conf, "queued.max.messages.kbytes", "2000000");
   }
   rd_kafka_t *handle = rd_kafka_new(type, conf, error, sizeof(error));
-  if (handle == NULL) {
+  if (handle == nullptr) {
     fprintf(stderr, "%s\n", error);
     exit(2);
   }
@@ -82,7 +81,7 @@ static rd_kafka_t *open_handle(rd_kafka_type_t type) {
 }
 
 /* A consumer of partition 0 from its start on. */
-static rd_kafka_t *open_consumer(void) {
+static rd_kafka_t *open_consumer() {
   rd_kafka_t *consumer = open_handle(RD_KAFKA_CONSUMER);
   rd_kafka_poll_set_consumer(consumer);
   rd_kafka_topic_partition_list_t *places = rd_kafka_topic_partition_list_new(1);
@@ -92,15 +91,14 @@ static rd_kafka_t *open_consumer(void) {
   return consumer;
 }
 
-static void *send_all(void *unused) {
-  (void)unused;
+static void *send_all(void *) {
   prctl(PR_SET_TIMERSLACK, 1);
   char *payload = malloc(record_bytes);
   memset(payload, 'x', record_bytes);
   for (long record = 0; record < records && !failed; record++) {
     int64_t at = intended_ns(record);
     struct timespec until = {at / 1000000000, at % 1000000000};
-    while (clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &until, NULL) != 0)
+    while (clock_nanosleep(CLOCK_MONOTONIC, TIMER_ABSTIME, &until, nullptr) != 0)
       ;
     memcpy(payload, &record, sizeof(record));
     rd_kafka_resp_err_t error;
@@ -115,13 +113,12 @@ static void *send_all(void *unused) {
     }
   }
   free(payload);
-  return NULL;
+  return nullptr;
 }
 
-static void *poll_reports(void *unused) {
-  (void)unused;
+static void *poll_reports(void *) {
   while (acked < records && !failed) rd_kafka_poll(producer, 100);
-  return NULL;
+  return nullptr;
 }
 
 /* Reads all records. They arrive in the order in which they were sent. */
@@ -129,7 +126,7 @@ static void consume_all(rd_kafka_t *consumer) {
   int64_t patience_ns = intended_ns(records) + 60000000000;
   for (long record = 0; record < records && !failed;) {
     rd_kafka_message_t *message = rd_kafka_consumer_poll(consumer, 100);
-    if (message == NULL) {
+    if (message == nullptr) {
       if (now_ns() > patience_ns) {
         fprintf(stderr, "%ld of %ld records were consumed, then none came\n", record, records);
         failed = 1;
@@ -168,14 +165,14 @@ int main(int count, char **arguments) {
   acked_ns = calloc(records, sizeof(int64_t));
   consumed_ns = calloc(records, sizeof(int64_t));
   producer = open_handle(RD_KAFKA_PRODUCER);
-  rd_kafka_t *consumer = produces_only ? NULL : open_consumer();
+  rd_kafka_t *consumer = produces_only ? nullptr : open_consumer();
   start_ns = now_ns() + 500000000;
   pthread_t sender, reporter;
-  pthread_create(&sender, NULL, send_all, NULL);
-  pthread_create(&reporter, NULL, poll_reports, NULL);
+  pthread_create(&sender, nullptr, send_all, nullptr);
+  pthread_create(&reporter, nullptr, poll_reports, nullptr);
   if (!produces_only) consume_all(consumer);
-  pthread_join(sender, NULL);
-  pthread_join(reporter, NULL);
+  pthread_join(sender, nullptr);
+  pthread_join(reporter, nullptr);
   if (failed) return 3;
   for (long record = warmup; record < records; record++) {
     printf("%ld", (long)(acked_ns[record] - intended_ns(record)) / 1000);

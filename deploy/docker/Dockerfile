@@ -1,6 +1,6 @@
 # The image of Ottla, from the repository root:
 #   docker build -f deploy/docker/Dockerfile -t ottla .
-ARG BASE_IMAGE=node:24-slim
+ARG BASE_IMAGE=node:26-slim
 
 # Compiles the program, and installs the npm packages that it needs at run time, with the clients for MySQL, MongoDB and S3.
 FROM ${BASE_IMAGE} AS build

@@ -9,10 +9,10 @@
 # End the engine with `kill $(cat FOLDER/pid)`.
 set -euo pipefail
 
-# A shell, the basic commands, and the C++ library, with everything that they need.
+# A shell, the basic commands, and the libraries of Node, with everything that they need.
 packages() {
   apt-cache depends --recurse --no-recommends --no-suggests --no-conflicts --no-breaks --no-replaces --no-enhances \
-    bash dash coreutils hostname grep sed libstdc++6 | grep '^[a-z]' | grep -v -e debconf -e perl | sort -u
+    bash dash coreutils hostname grep sed libstdc++6 libatomic1 | grep '^[a-z]' | grep -v -e debconf -e perl | sort -u
 }
 
 # With cgroup v2, a group that has processes cannot pass its controllers on, and the engine could limit no container. So inside a container,
@@ -66,7 +66,7 @@ base() {
   ln -sf dash "$folder/image/usr/bin/sh"
   echo 'root:x:0:0::/root:/bin/sh' >"$folder/image/etc/passwd"
   cp /etc/ssl/certs/ca-certificates.crt "$folder/image/etc/ssl/certs/"
-  npm install --prefix "$folder/node" --no-save --no-audit --no-fund "node-linux-$(node -p process.arch)@${1:-24}" >/dev/null
+  npm install --prefix "$folder/node" --no-save --no-audit --no-fund "node-linux-$(node -p process.arch)@${1:-26}" >/dev/null
   mkdir -p "$folder"/image/usr/local/{bin,lib/node_modules}
   cp "$folder"/node/node_modules/node-linux-*/bin/node "$folder/image/usr/local/bin/"
   cp -r "$(npm root -g)/npm" "$folder/image/usr/local/lib/node_modules/"

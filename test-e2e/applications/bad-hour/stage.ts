@@ -91,7 +91,7 @@ export async function setUpStage(
     defer(() => service.kill());
     return service;
   };
-  // On Node 24, the young generation swings between 16 and 128 MiB with the traffic. That would hide a leak, or look like one.
+  // The young generation grows and shrinks with the traffic. That would hide a leak, or look like one.
   const shop = ['--max-semi-space-size=16', '--import', 'tsx', 'shop/shop.ts'];
   const shops = [serviceOf('shop 1', 'shop', shop), serviceOf('shop 2', 'shop', shop)] as const;
   const worker = ['connect', 'worker', '--group', 'etl', '--port', '0', '--allow-env', 'PG*', '--log-level', 'warn'];

@@ -30,14 +30,8 @@ const test = base.extend<{ tarball: string }>({
   ],
 });
 
-const newNode =
-  Number.parseInt(process.versions.node, 10) >= 24
-    ? { found: true }
-    : { missing: 'the current versions of Nuxt and SvelteKit need a newer Node; run this suite on Node 24' };
-
 for (const framework of frameworks) {
-  test(`${framework.name} in development goes on after an edit and a kill`, async ({ need, folder, tarball }) => {
-    need(newNode);
+  test(`${framework.name} in development goes on after an edit and a kill`, async ({ folder, tarball }) => {
     await withServer(await Project.create(framework, folder, tarball), 'development', async (server) => {
       await firstStart(server);
       await editAndReload(server);
@@ -49,7 +43,6 @@ for (const framework of frameworks) {
   });
 
   test(`${framework.name} in production goes on after a kill and a rebuild`, async ({ need, folder, tarball }) => {
-    need(newNode);
     const hasConsole = framework.folder === 'nextjs';
     if (hasConsole) need(await findProgram('chromium', 'chromium'));
     const project = await Project.create(framework, folder, tarball);

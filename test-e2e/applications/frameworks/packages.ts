@@ -1,6 +1,6 @@
 /** What the project of each framework installs beside Ottla. */
 
-const typescript = { typescript: '6.0.3', '@types/node': '24.19.3' };
+const typescript = { typescript: '6.0.3', '@types/node': '26.6.13' };
 const tailwindForVite = { tailwindcss: '4.3.5', '@tailwindcss/vite': '4.3.5' };
 
 export const packages = {

@@ -76,7 +76,7 @@ for (const { nest, typescript, types, hasJest } of projects)
   }) => {
     writeProject(folder, node.bootstrap());
     const framework = ['common', 'core', 'platform-express', 'testing'].map((name) => `@nestjs/${name}@${nest}`);
-    const tools = [`typescript@${typescript}`, '@types/node@20', ...(hasJest ? ['jest@30'] : [])];
+    const tools = [`typescript@${typescript}`, '@types/node@26', ...(hasJest ? ['jest@30'] : [])];
     await run(folder, [
       'npm',
       'install',

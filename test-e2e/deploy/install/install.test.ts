@@ -67,7 +67,7 @@ function testInstallation(name: string, source: () => string): void {
     program = join(project, 'node_modules/.bin/ottla');
     mkdirSync(project);
     writeFileSync(join(project, 'package.json'), JSON.stringify({ name: 'user', private: true, type: 'module' }));
-    await run(project, ['npm', 'install', '--no-audit', '--no-fund', source(), '@types/node@20', 'tsx@4']);
+    await run(project, ['npm', 'install', '--no-audit', '--no-fund', source(), '@types/node@26', 'tsx@4']);
   });
 
   test('a first job compiles, and uses a node, the SDKs and the command', async () => {

@@ -1,4 +1,4 @@
-/** The README's installation with each package manager. They come from the registry, and npm 12 needs Node 22 or newer. */
+/** The README's installation with each package manager. They come from the registry. */
 import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

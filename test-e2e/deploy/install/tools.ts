@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import { root, runToEnd } from '../../support/processes.ts';
 
-const tools = ['typescript@5.9', 'jest@30', 'esbuild@0.28', '@types/node@20'];
+const tools = ['typescript@5.9', 'jest@30', 'esbuild@0.28', '@types/node@26'];
 
 const served = {
   words: ['none', 'gzip', 'snappy', 'lz4', 'zstd'],

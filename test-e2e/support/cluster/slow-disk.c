@@ -7,11 +7,11 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
-static void wait_for_disk(void) {
+static void wait_for_disk() {
   const char *path = getenv("SLOW_DISK_FILE");
-  FILE *file = path == NULL ? NULL : fopen(path, "r");
+  FILE *file = path == nullptr ? nullptr : fopen(path, "r");
   int milliseconds = 0;
-  if (file == NULL) return;
+  if (file == nullptr) return;
   if (fscanf(file, "%d", &milliseconds) == 1 && milliseconds > 0) usleep((useconds_t)milliseconds * 1000);
   fclose(file);
 }

@@ -19,7 +19,8 @@ export class SlowDisks {
     if (process.platform !== 'linux' || !hasProgram('cc'))
       return { missing: 'slow disks: they need Linux and a C compiler (cc)' };
     const source = `${root}test-e2e/support/cluster/slow-disk.c`;
-    const { code, stderr } = await runToEnd(['cc', '-shared', '-fPIC', '-O2', '-o', library, source, '-ldl']);
+    const flags = ['-std=c23', '-shared', '-fPIC', '-O2'];
+    const { code, stderr } = await runToEnd(['cc', ...flags, '-o', library, source, '-ldl']);
     return code === 0 ? { found: new SlowDisks(folder, library) } : { missing: `slow disks: ${stderr}` };
   }
 

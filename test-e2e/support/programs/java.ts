@@ -10,7 +10,8 @@ export async function compileJava(file: string, classPath: string): Promise<Foun
   if (!hasProgram('javac')) return { missing: 'there is no javac on the path' };
   const classes = `${root}.cache/compiled`;
   const light = lightJava.slice(1).map((flag) => `-J${flag}`);
-  const { code, stderr } = await runToEnd(['javac', ...light, '-proc:none', '-cp', classPath, '-d', classes, file]);
+  const flags = ['--release', '25', '-proc:none', '-cp', classPath, '-d', classes];
+  const { code, stderr } = await runToEnd(['javac', ...light, ...flags, file]);
   if (code !== 0) throw new Error(`javac failed: ${stderr}`);
   return { found: `${classes}:${classPath}` };
 }

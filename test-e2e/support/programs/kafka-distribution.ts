@@ -133,7 +133,7 @@ async function findJars(
   progress: (line: string) => void,
 ): Promise<Found<string>> {
   const [jars, complete] = [join(folder, 'libs'), join(folder, marker)];
-  if (!hasProgram('java')) return { missing: `${name} needs Java 17 or newer: there is no java on the path` };
+  if (!hasProgram('java')) return { missing: `${name} needs Java 25 or newer: there is no java on the path` };
   const found = { found: join(jars, '*') };
   if (existsSync(complete)) return found;
   if (!hasProgram('mvn')) return { missing: `${name} is fetched by Maven: there is no mvn on the path` };
