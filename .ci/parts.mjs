@@ -285,7 +285,7 @@ const furtherParts = [
   suites('connect-rest', 'connect/workers/connect-rest', { needs: 'kafka-connect' }),
   suites('kafka-connect', 'compatibility/engines/kafka-connect', { needs: 'kafka-connect' }),
   suites('kafka-streams', 'compatibility/engines/kafka-streams', { needs: 'kafka-streams' }),
-  suites('iceberg', 'compatibility/engines/iceberg', { needs: 'kafka-connect python' }),
+  suites('iceberg', 'compatibility/engines/iceberg', { needs: 'java python' }),
   suites('kafka-admin', 'compatibility/tools/admin-features', { needs: 'kafka' }),
   suites('share-python', 'applications/queues/share-python', { needs: 'python' }),
   suites('flink', 'compatibility/engines/flink', { needs: 'java' }),

@@ -8,7 +8,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { cpuSecondsOf, forgetPeak, peakBytesOf } from '../../test-e2e/support/process-stat.ts';
 import { hasProgram, runToEnd } from '../../test-e2e/support/processes.ts';
-import { connectorsVersion, findKafka, findMirrorMaker } from '../../test-e2e/support/programs/kafka-distribution.ts';
+import { findKafka, findMirrorMaker, kafkaVersion } from '../../test-e2e/support/programs/kafka-distribution.ts';
 import { javaFlags } from '../../test-e2e/support/programs/kafka-process.ts';
 import { withAdmin } from '../../test-e2e/support/topics.ts';
 import { until } from '../../test-e2e/support/wait.ts';
@@ -66,7 +66,7 @@ const countedProcesses: Table = {
 export const mirrorScenario: Scenario = {
   name: 'mirror',
   about: 'the copy of a backlog from Kafka by a mirror and by MirrorMaker 2: rate, processor time and memory',
-  peer: `MirrorMaker ${connectorsVersion}`,
+  peer: `MirrorMaker ${kafkaVersion}`,
   run: async (context) => {
     const kafkaJars = await findKafka(context.progress);
     const makerJars = await findMirrorMaker(context.progress);

@@ -8,14 +8,14 @@ export const pgVersion = '8.23.1';
 
 const versions = {
   'drizzle-orm': '0.45.4',
-  kysely: '0.28.17',
+  kysely: '0.29.10',
   pg: pgVersion,
   'old-pg': 'npm:pg@8.11.5',
   knex: '3.3.0',
   'pg-promise': '12.7.1',
   postgres: '4.4.0',
   sequelize: '6.37.8',
-  typeorm: '0.3.31',
+  typeorm: '1.1.4',
 };
 
 export async function loadFromOrms(name: string): Promise<Untyped> {

@@ -26,7 +26,7 @@ class Deployment {
   #timer: NodeJS.Timeout | undefined;
 
   static async start(folder: string, instances: number): Promise<Deployment> {
-    const program = (await installed('e2e-pm2', { pm2: '6.0.13' })).load.resolve('pm2/bin/pm2');
+    const program = (await installed('e2e-pm2', { pm2: '7.1.5' })).load.resolve('pm2/bin/pm2');
     const deployment = new Deployment(folder, program, await freePort());
     writeApplication(folder, { port: deployment.#port, instances });
     try {

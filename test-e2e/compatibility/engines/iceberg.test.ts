@@ -30,7 +30,8 @@ test('the guide lists the jars that run here', () => {
 });
 
 test('the table gets each record once, while each node is killed', async ({ need, folder, startCluster }) => {
-  const connect = need(await findKafkaConnect(console.log));
+  // The guide says why this is not the latest version.
+  const connect = need(await findKafkaConnect(console.log, '4.3.0'));
   const sink = need(await findIcebergSink(console.log));
   const python = need(await findPyIceberg());
   const cluster = await startCluster({ withoutProxies: true });

@@ -27,7 +27,7 @@ interface Fastify {
 }
 
 test.for(['with', 'without'])('Fastify serves the console %s its body parsers', async (parsers) => {
-  const { load } = await installed('e2e-fastify', { fastify: '5.6.1' });
+  const { load } = await installed('e2e-fastify', { fastify: '5.12.10' });
   await using node = await startNode({ memory: true });
   const app = (load('fastify') as () => Fastify)();
   onTestFinished(() => app.close());
@@ -75,7 +75,7 @@ test.for(['with', 'without'])('Fastify serves the console %s its body parsers', 
 test.for(['with', 'without'])(
   "Fastify's raw request and reply serve the console %s its body parsers",
   async (parsers) => {
-    const { load } = await installed('e2e-fastify', { fastify: '5.6.1' });
+    const { load } = await installed('e2e-fastify', { fastify: '5.12.10' });
     await using node = await startNode({ memory: true });
     const app = (load('fastify') as () => Fastify)();
     onTestFinished(() => app.close());

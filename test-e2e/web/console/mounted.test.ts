@@ -18,7 +18,7 @@ import { until } from '../../support/wait.ts';
 import { launchBrowser, Visitor } from './browser.ts';
 
 const host = 'shop.example.test';
-const packages = { express: '5.1.0', compression: '1.8.1', helmet: '8.1.0' };
+const packages = { express: '5.3.0', compression: '1.8.2', helmet: '9.0.0' };
 
 test('an administrator redrives a job and follows a key in the console under Express', async ({ need, folder }) => {
   need(await findProgram('chromium', 'chromium'));
