@@ -9,7 +9,7 @@ import type { Found } from '../requirements.ts';
 import { until } from '../wait.ts';
 import { lightJava } from './java.ts';
 
-const version = '26.8.4';
+const version = '26.7.3';
 /** The first start also builds the server. */
 const timeoutMs = 900_000;
 
