@@ -2,7 +2,7 @@
 import subprocess
 import sys
 
-from testcontainers.kafka import KafkaContainer
+from testcontainers.community.kafka import KafkaContainer
 
 with KafkaContainer(sys.argv[1]) as kafka:
     subprocess.run(["sh", "-ec", sys.argv[2], kafka.get_bootstrap_server()], check=True)

@@ -11,11 +11,12 @@ const sources = `${root}test-e2e/deploy/image`;
 /** For each language, the command that takes the image and a script. */
 export const modules: Readonly<Record<string, () => Promise<Found<readonly string[]>>>> = {
   node: async () => {
-    const { folder } = await installed('e2e-testcontainers', { '@testcontainers/kafka': '12.2.4' });
+    const { folder } = await installed('e2e-testcontainers', { '@testcontainers/kafka': '12.2.0' });
     return { found: ['env', `NODE_PATH=${folder}/node_modules`, process.execPath, `${sources}/module.cjs`] };
   },
   python: async () => {
-    const python = await pythonWith('e2e-testcontainers-python', ['testcontainers==4.16.0']);
+    // Its Kafka module imports `packaging`, but does not declare it.
+    const python = await pythonWith('e2e-testcontainers-python', ['testcontainers==4.16.0', 'packaging']);
     return 'missing' in python ? python : { found: [python.found, `${sources}/module.py`] };
   },
   java: async () => {
