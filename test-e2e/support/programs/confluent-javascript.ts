@@ -29,7 +29,8 @@ export async function findConfluent(build: boolean, progress: (line: string) => 
   const library = join(folder, 'librdkafka');
   const env = {
     BUILD_LIBRDKAFKA: '0',
-    CXXFLAGS: `-I${library}/include/librdkafka`,
+    // The binding searches the older headers of the system before those of `-I`.
+    CXXFLAGS: `-iquote ${library}/include/librdkafka`,
     LDFLAGS: `-L${library}/lib -Wl,-rpath,${library}/lib`,
     npm_config_nodedir: dirname(dirname(process.execPath)),
   };
