@@ -131,7 +131,6 @@ export const libraryCases: Cases = Object.fromEntries(
 
 /** These libraries let a commit overtake a statement that was not awaited. The `add` rejects then. */
 const addedBeforeCommit: Readonly<Record<string, readonly string[]>> = {
-  Kysely: ['awaited', 'later write'],
   Knex: ['awaited'],
   Prisma: ['awaited'],
   'Prisma 8': ['awaited'],
