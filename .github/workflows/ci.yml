@@ -58,7 +58,7 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      # Debian's GCC is too old for C23.
+      # Debian's GCC is too old for the C standard of the suites.
       - run: |
           micromamba create -y -q -p /opt/gcc -c conda-forge gcc=16
           ln -s /opt/gcc/bin/gcc /usr/local/bin/cc

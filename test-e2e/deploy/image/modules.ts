@@ -11,9 +11,7 @@ const sources = `${root}test-e2e/deploy/image`;
 /** For each language, the command that takes the image and a script. */
 export const modules: Readonly<Record<string, () => Promise<Found<readonly string[]>>>> = {
   node: async () => {
-    // The guide says why `testcontainers` is held back.
-    const versions = { '@testcontainers/kafka': '12.2.0', testcontainers: '12.2.0' };
-    const { folder } = await installed('e2e-testcontainers', versions);
+    const { folder } = await installed('e2e-testcontainers', { '@testcontainers/kafka': '12.2.0' });
     return { found: ['env', `NODE_PATH=${folder}/node_modules`, process.execPath, `${sources}/module.cjs`] };
   },
   python: async () => {
