@@ -46,7 +46,6 @@ const needs = {
   redis: { debian: ['redis-server'], install: fetched('bullmq') },
   browser: { debian: ['chromium', 'fonts-dejavu-core'] },
   testssl: { debian: ['testssl.sh'] },
-  wine: { debian: ['wine', 'wine64', 'binutils'] },
   qemu: { debian: ['qemu-user', 'libstdc++6-arm64-cross', 'libatomic1-arm64-cross'] },
   java,
   python: { install: fetched('python') },

@@ -95,7 +95,9 @@ async function perform(c: Context<HttpEnv>, operation: Operation, queryShape: Sh
   const query = checked(checkers.query, queryShape, Object.fromEntries(given), 'the query');
   const text = operation.body === undefined ? '' : jsonText(c.var.body);
   const input = operation.body === undefined ? query : checked(checkers.body, operation.body, parsed(text), 'the body');
-  const response = await operation.run({ c, param: (name) => c.req.param(name) ?? '', input: input as never, text });
+  // An event stream reads them after its handler has returned, when Hono no longer knows the route.
+  const params = c.req.param();
+  const response = await operation.run({ c, param: (name) => params[name] ?? '', input: input as never, text });
   if (operation.isStream === true) return response as Response;
   if (operation.response === undefined) return c.body(null, 204);
   const body = ArrayBuffer.isView(response) ? response : jsonBytes(response);

@@ -44,7 +44,7 @@ export function checkCloneable(
   if (!cloned.has(kind)) throw refusal(path, `an instance of ${kind}`, storeAdvice);
   const [lost] = kind === 'String' ? [] : Object.keys(value);
   if (lost !== undefined) throw refusal(pathOf(path, value, lost), `a property of an instance of ${kind}`, storeAdvice);
-  if (types.isNativeError(value)) checkCloneable(value.cause, onLoss, `${path}.cause`, seen);
+  if (Error.isError(value)) checkCloneable(value.cause, onLoss, `${path}.cause`, seen);
   if (types.isSet(value) || types.isMap(value))
     for (const [index, member] of [...value].entries()) checkCloneable(member, onLoss, `[...${path}][${index}]`, seen);
 }

@@ -50,5 +50,5 @@ function scalarJson(value: unknown): string | undefined {
   if (types.isAnyArrayBuffer(value)) return base64Json(new Uint8Array(value));
   if (types.isDataView(value)) return base64Json(new Uint8Array(value.buffer, value.byteOffset, value.byteLength));
   if (types.isBoxedPrimitive(value)) return scalarJson(value.valueOf());
-  return types.isRegExp(value) || types.isNativeError(value) ? JSON.stringify(String(value)) : undefined;
+  return types.isRegExp(value) || Error.isError(value) ? JSON.stringify(String(value)) : undefined;
 }
