@@ -1,4 +1,5 @@
 import { createServer } from 'node:http';
+import { Server } from 'node:net';
 import { startNode } from 'ottla';
 
 const node = await startNode({ dataDir: process.env['DATA_DIR'] ?? 'ottla-data', shared: true });
@@ -18,8 +19,10 @@ const server = createServer((_request, response) => {
 });
 
 function shutDown(): void {
+  // Only stop listening: `server.close` would also drop new connections whose request is still on its way.
   // In PM2's cluster mode, a process does not end by itself.
-  server.close(() => void node.stop().then(() => process.exit(0)));
+  Server.prototype.close.call(server, () => void node.stop().then(() => process.exit(0)));
+  setTimeout(() => server.closeIdleConnections(), 1000).unref();
   // A response that never ends, such as an event stream, would keep the server open.
   setTimeout(() => server.closeAllConnections(), 5000).unref();
 }
