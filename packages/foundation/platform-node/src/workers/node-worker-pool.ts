@@ -142,7 +142,7 @@ class NodeWorkerPool implements WorkerPool {
   }
 }
 
-/** Under `node --watch`, Node 24 also posts the name of each module that a worker imports. */
+/** Under `node --watch`, Node also posts the name of each module that a worker imports. */
 function isResult(message: object): message is TaskResult {
   return 'output' in message || 'failure' in message;
 }
