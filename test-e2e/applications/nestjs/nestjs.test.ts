@@ -8,7 +8,7 @@ import { root, runToEnd } from '../../support/processes.ts';
 import { withConnectOptions } from '../../support/sample-options.ts';
 import { testWithNode } from '../../support/test.ts';
 
-/** NestJS 12 consists of ES modules, which Jest on Node 20 cannot require. */
+/** The tests with Jest are CommonJS, and NestJS 12 consists of ES modules. */
 const projects = [
   { nest: 11, typescript: '5.9', types: ['commonjs'], hasJest: true },
   { nest: 12, typescript: '6', types: ['commonjs', 'module'], hasJest: false },
