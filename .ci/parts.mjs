@@ -111,7 +111,12 @@ function underWindowsRules() {
 }
 
 /** Each series runs in one process. `--workers 2` starts up to 16, each of which loads and optimises the code again. */
-const fixedSeeds = ['--seeds 1-50', '--scenario raft --seeds 1-200', '--scenario metadata --seeds 1-20'];
+const fixedSeeds = [
+  '--seeds 1-50',
+  '--seed 463649793',
+  '--scenario raft --seeds 1-200',
+  '--scenario metadata --seeds 1-20',
+];
 
 const simulate = (options) => `nice npm run -s simulate -- ${options}`;
 

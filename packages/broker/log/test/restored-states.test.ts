@@ -1,6 +1,6 @@
 /**
  * The state of a log beside its batches is restored correctly after a restart or a roll-back, or the log is offline. If
- * producer states were lost, duplicates would be stored. FAULT-68, FAULT-74, FAULT-77, FAULT-93.
+ * producer states were lost, duplicates would be stored. FAULT-68, FAULT-74, FAULT-77, FAULT-93, FAULT-910.
  */
 import type { Offset } from '@ottla/base';
 import { describe, expect, it } from 'vitest';
@@ -38,6 +38,29 @@ describe('producer states', () => {
 
       expect(rig.append(log, first()).kind, `read ${nth}`).toMatch(/duplicate|refused/);
     }
+  });
+
+  it('lack a batch that a failed write has dropped, also if records are deleted before the restart (FAULT-910)', async () => {
+    const rig = new Rig(undefined, { segmentMs: 1000 });
+    const log = await rig.log();
+    const numbered = (sequence: number): Uint8Array =>
+      batch({ values: ['a'], producer: { id: 1, epoch: 0, sequence } });
+    const effect = { kind: 'error', code: 'io' } as const;
+    await rig.store(log, numbered(0));
+    await rig.time.advance(2000);
+    // The new segment gets no checkpoint, so the deletion of the old one needs one.
+    rig.disk.faults.add({ operation: 'write', effect, on: (path) => path.includes('leader-epochs'), times: 1 });
+    await rig.store(log, numbered(1));
+    await rig.time.advance(10);
+    rig.disk.faults.add({ operation: 'write', effect, on: isLog, times: 1 });
+    rig.append(log, numbered(2));
+    await rig.time.runUntil(() => log.state === 'failed', 1000);
+
+    const refusal = await rig.run(log.deleteRecordsBefore(1 as Offset).catch((error: unknown) => error));
+
+    const again = rig.after(rig.disk.killProcess());
+    expect(again.append(await again.log(), numbered(2))).toMatchObject({ kind: 'appended', startOffset: 2 });
+    expect(refusal).toMatchObject({ code: 'io' });
   });
 
   it('accept any sequence number after all of them have expired, also after a restart (FAULT-93)', async () => {

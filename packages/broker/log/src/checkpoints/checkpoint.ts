@@ -88,10 +88,11 @@ export class CheckpointPostponed extends Error {
 /**
  * Makes a checkpoint at the current end of the log. Runs in the log's serial queue. Fails if the log or a side file
  * cannot be written, and while the end of the log is being truncated, because the segments then still contain removed
- * batches.
+ * batches. A failed log gets none either: its producer states still have the batches that it has dropped. After a restart, their
+ * retries would be acknowledged as duplicates, and never stored (FAULT-910).
  */
 export async function makeCheckpoint(core: LogCore, writer: { flush(): Promise<void> }): Promise<void> {
-  if (core.status.rewinding) throw core.status.fault ?? new CheckpointPostponed();
+  if (core.status.rewinding || core.status.hasFailed) throw core.status.fault ?? new CheckpointPostponed();
   const captured = capture(core);
   await writer.flush();
   await persistIndexes(core);

@@ -14,6 +14,7 @@ import type { LogState } from '../partition-log.ts';
 export class LogStatus {
   #state: LogState = 'open';
   #fault: Error | undefined;
+  #hasFailed = false;
   #rewindsBegun = 0;
   #rewindsEnded = 0;
   #truncations = 0;
@@ -26,6 +27,11 @@ export class LogStatus {
   /** Why the log does not accept appends. */
   get fault(): Error | undefined {
     return this.#fault;
+  }
+
+  /** Whether the log has stopped after a failed write or sync. It stays true when the log is closed. */
+  get hasFailed(): boolean {
+    return this.#hasFailed;
   }
 
   /** How many "rewinds" have begun: truncations of the log's end, after a full volume or a divergence from the leader. */
@@ -55,6 +61,7 @@ export class LogStatus {
   /** Stops the log. This is allowed in any state, because a write can also fail while the log is being closed. */
   fail(fault: Error): void {
     this.#state = 'failed';
+    this.#hasFailed = true;
     this.#fault = fault;
   }
 
