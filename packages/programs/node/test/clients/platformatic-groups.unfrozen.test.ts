@@ -1,6 +1,6 @@
 /** Consumer groups of @platformatic/kafka: members share the partitions, and continue after a restart of the node. */
 import { expect, test } from 'vitest';
-import { GroupsRig, Received } from './groups-rig.ts';
+import { GroupsRig, partitions, Received, topic } from './groups-rig.ts';
 import { joinWithPlatformatic } from './platformatic-member.ts';
 
 test.each(['classic', 'consumer'] as const)(
@@ -13,6 +13,13 @@ test.each(['classic', 'consumer'] as const)(
       await joinWithPlatformatic(rig, received, groupProtocol),
     ];
     await received.until(await rig.produce('first'));
+    // The client commits in the background, and a member that closes may leave offsets uncommitted.
+    const admin = rig.kafka().admin();
+    await admin.connect();
+    const committed = async (): Promise<string[] | undefined> =>
+      (await admin.fetchOffsets({ groupId: 'g', topics: [topic] }))[0]?.partitions.map(({ offset }) => offset);
+    await expect.poll(committed, { timeout: 30_000 }).toEqual(Array.from({ length: partitions }, () => '1'));
+    await admin.disconnect();
     for (const close of closers) await close();
 
     await rig.restart();
