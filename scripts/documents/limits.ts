@@ -68,7 +68,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   Memory: {
     'programs/node': 'grantedMemoryShare heapMemoryFactor',
     'broker/broker':
-      'requestMemoryShare responseMemoryShare tailCacheMemoryShare writeQueueMemoryShare coordinationMemoryShare',
+      'requestMemoryShare uploadWindowMemoryShare responseMemoryShare tailCacheMemoryShare writeQueueMemoryShare coordinationMemoryShare',
     'broker/admission': 'frameShareOfMemory',
     'metadata/metadata-core':
       'metadataHeapShare metadataKindReservedBytes nodeHeapBytes partitionStateHeapBytes partitionLogHeapBytes',

@@ -19,6 +19,11 @@ export const requestObjectsMemoryShare: number = 1 / 32;
  */
 export const readAheadMemoryShare: number = 1 / 32;
 /**
+ * The share of `memory.max.bytes` for the larger HTTP/2 windows of busy gRPC producers, across all listeners. At the limit, further
+ * producers keep a window of 2 MiB, which slows them down only on a link with a long round trip.
+ */
+export const uploadWindowMemoryShare: number = 3 / 32;
+/**
  * The share of `memory.max.bytes` for fetched batches that have not been sent yet, across all connections. At the
  * limit, fetches first return less data, and then wait.
  */

@@ -11,11 +11,12 @@ import {
   requestObjectsMemoryShare,
   responseMemoryShare,
   tailCacheMemoryShare,
+  uploadWindowMemoryShare,
   watchHistoryMemoryShare,
   writeQueueMemoryShare,
 } from './limits.ts';
 
-/** The shares of the node's memory. The remainder is for the process itself. */
+/** The shares of the node's memory. Together they are `memory.max.bytes`. */
 export interface MemoryShares {
   /** Requests, from the frame to the response. */
   readonly requestBytes: number;
@@ -23,6 +24,8 @@ export interface MemoryShares {
   readonly requestObjectBytes: number;
   /** Bytes that arrive while a connection waits for earlier responses. */
   readonly readAheadBytes: number;
+  /** What the HTTP/2 windows of uploads have above the usual ones. */
+  readonly uploadWindowBytes: number;
   /** Fetched batches, from the log to the socket. */
   readonly responseBytes: number;
   /** The tail caches of all logs, which keep the newest batches in memory. */
@@ -50,6 +53,7 @@ export function memoryShares(memoryBytes: number): MemoryShares {
     requestBytes: share(requestMemoryShare),
     requestObjectBytes: share(requestObjectsMemoryShare),
     readAheadBytes: share(readAheadMemoryShare),
+    uploadWindowBytes: share(uploadWindowMemoryShare),
     responseBytes: share(responseMemoryShare),
     tailCacheBytes: share(tailCacheMemoryShare),
     fileReadAheadBytes: share(fileReadAheadMemoryShare),

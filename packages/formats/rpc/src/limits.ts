@@ -65,7 +65,7 @@ export const uploadStreamWindowBytes = 10_485_760;
 export const wideStreamWindowBytes = 33_554_432;
 
 /** The share of a server's memory for uploads within which calls get `wideStreamWindowBytes`. The rest is kept for later uploads. */
-export const wideWindowsShare: number = 1 / 3;
+export const wideWindowsShare: number = 2 / 3;
 
 /** `serverConnectionWindowBytes` on a connection for uploads. */
 export const uploadConnectionWindowBytes = 67_108_864;

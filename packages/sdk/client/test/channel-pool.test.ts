@@ -40,7 +40,7 @@ beforeEach(async () => {
       streamsPerConnectionMax: 100,
       connectionsMax: 100,
       healthAndReflection: false,
-      uploadBytesMax: Infinity,
+      uploadMemory: { bytesMax: Infinity },
     },
     [
       serve(echo, (stream, { peer }) => {

@@ -40,6 +40,8 @@ export interface GrpcServerPorts {
   readonly logger?: Logger;
 }
 
+const windowsByMemory = new WeakMap<object, ReceiveWindows>();
+
 /** Starts a server. Throws a `NetworkError` if that fails. `closing` is called when the listener begins to close. */
 export async function listenGrpc(
   ports: GrpcServerPorts,
@@ -55,7 +57,8 @@ export async function listenGrpc(
   const { clock, timers } = ports;
   const stream = { bufferRefs, responseBytesMax: options.messageBytesMax, next: timers.next.bind(timers) };
   const secured = options.tls && new SecuredSessions(options.tls);
-  const windows = new ReceiveWindows(options.uploadBytesMax ?? 0);
+  const { uploadMemory = { bytesMax: 0 } } = options;
+  const windows = windowsByMemory.getOrInsertComputed(uploadMemory, () => new ReceiveWindows(uploadMemory.bytesMax));
   const pending = options.requiresLogin === true ? new PendingSessions(timers, windows) : undefined;
   for (const registration of registrations) register(server, registration, { clock, open, stream, secured, pending });
   const { port, http2Servers } = await listenOn(options.host, (host) => bind(server, host, options.port));

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type ClientHttp2Session, type ClientHttp2Stream, connect } from 'node:http2';
 import { createConnection } from 'node:net';
 import { type RpcListener, serve, type Timers } from '@ottla/base';
-import { afterEach, expect, it } from 'vitest';
+import { afterEach, expect, it, onTestFinished } from 'vitest';
 import { uploadKey } from '../../src/grpc/receive-windows.ts';
 import { clusterService, createGrpcNetwork, healthService } from '../../src/index.ts';
 import {
@@ -30,13 +30,13 @@ let calls = 0;
 const sessions: ClientHttp2Session[] = [];
 
 /** A call with the header `authorization` logs in. No call is read or gets a response. */
-async function listen(connectionsMax = 100): Promise<void> {
+async function listen(connectionsMax = 100, uploadMemory = { bytesMax: uploadStreamWindowBytes }): Promise<void> {
   const nothing = (): void => undefined;
   const limits = {
     messageBytesMax: 10_000_000,
     streamsPerConnectionMax: 100,
     connectionsMax,
-    uploadBytesMax: uploadStreamWindowBytes,
+    uploadMemory,
   };
   const options = { host: '127.0.0.1', port: 0, ...limits, healthAndReflection: true, requiresLogin: true };
   const waiting = serve(clusterService.getMetadata, (stream, call) => {
@@ -108,15 +108,19 @@ it('gives an upload its larger window only after the login', async () => {
   await expect.poll(() => session.remoteSettings.initialWindowSize).toBe(uploadStreamWindowBytes);
 });
 
-it('passes the only large window on when its connection closes', async () => {
-  await listen();
+it('passes the only large window on when its connection closes, also to another server with the same memory', async () => {
+  const uploadMemory = { bytesMax: uploadStreamWindowBytes };
+  await listen(100, uploadMemory);
+  const firstListener = listener;
+  onTestFinished(() => firstListener.close(0));
   const first = await loggedIn();
-  const second = await loggedIn();
   call(first, { [uploadKey]: '1' });
   await once(first, 'remoteSettings');
+  await listen(100, uploadMemory);
+  const second = await loggedIn();
 
   call(second, { [uploadKey]: '1' });
-  await expect.poll(() => calls).toBe(4);
+  await expect.poll(() => calls).toBe(2);
   await respondsToPing(second);
   expect(second.remoteSettings.initialWindowSize).toBe(serverStreamWindowBytes);
   first.destroy();

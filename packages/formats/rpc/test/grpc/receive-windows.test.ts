@@ -14,8 +14,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import { ReceiveWindows, uploadKey } from '../../src/grpc/receive-windows.ts';
 
 const mebibyte = 2 ** 20;
-/** The request memory of a node with its default settings. */
-const budgetMiB = 192;
+/** The share for uploads of a node with its default settings. */
+const budgetMiB = 48;
 
 /** Stands in for a session of Node. It records the largest window that each of its open calls has had. */
 class Session extends EventEmitter {
@@ -68,14 +68,14 @@ function sessionsOf(count: number): Session[] {
   return Array.from({ length: count }, () => new Session(windows));
 }
 
-test('the first uploads get 32 MiB, later ones 10 MiB, and the rest the usual 2 MiB until memory is free', () => {
-  const sessions = sessionsOf(19);
+test('the first upload gets 32 MiB, later ones 10 MiB, and the rest the usual 2 MiB until memory is free', () => {
+  const sessions = sessionsOf(4);
 
   const ends = sessions.map((session) => session.upload());
 
-  expect(sessions.map(({ windowMiB }) => windowMiB)).toEqual([32, 32, ...Array.from({ length: 16 }, () => 10), 2]);
+  expect(sessions.map(({ windowMiB }) => windowMiB)).toEqual([32, 10, 10, 2]);
   ends[2]!();
-  expect([sessions[2]!.windowMiB, sessions[18]!.windowMiB]).toEqual([2, 10]);
+  expect([sessions[2]!.windowMiB, sessions[3]!.windowMiB]).toEqual([2, 10]);
 });
 
 test.each([1, 10, 100, 1_000])('1,000 uploads on %i connections stay within the budget, and return it', (count) => {
@@ -113,7 +113,7 @@ test('short uploads do not pile up settings that the client has yet to acknowled
 test.each(['read', 'unread'])(
   'an upload with 14 MiB of %s data continues after its window has shrunk',
   async (kind) => {
-    const windows = new ReceiveWindows(90 * mebibyte);
+    const windows = new ReceiveWindows(budgetMiB * mebibyte);
     // Node's default is 10 MB, and grpc-js has no such limit.
     const memory = { maxSessionMemory: 100 };
     const server = createServer(memory).listen(0, '127.0.0.1');

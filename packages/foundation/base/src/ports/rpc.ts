@@ -120,8 +120,11 @@ export interface RpcServerOptions {
   readonly guardReflection?: ((methods: readonly RpcRegistration[]) => readonly RpcRegistration[]) | undefined;
   /** Gives a connection little time and memory, until a call on it has reported `loggedIn`. */
   readonly requiresLogin?: boolean;
-  /** The bytes by which the receive windows of all uploads together may exceed the usual ones. Default: 0. */
-  readonly uploadBytesMax?: number;
+  /**
+   * The bytes by which the receive windows of all uploads together may exceed the usual ones. Servers that get the same object share
+   * them. Default: none.
+   */
+  readonly uploadMemory?: { readonly bytesMax: number };
   readonly tls?: TlsServer | undefined;
 }
 

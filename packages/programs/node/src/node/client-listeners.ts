@@ -122,7 +122,7 @@ async function openGrpcListeners(
     messageBytesMax: grpcMessageBytesMax,
     streamsPerConnectionMax: grpcStreamsPerConnectionMax,
     connectionsMax: connectionsAllowed(connectionsMax, platform.files.handlesMax),
-    uploadBytesMax: memory.requestBytes,
+    uploadMemory: { bytesMax: memory.uploadWindowBytes },
     healthAndReflection: true,
   };
   const servers: RpcListener[] = [];
