@@ -13,6 +13,7 @@ import { largeValues } from './large-values.ts';
 import type { Load } from './load.ts';
 import { mostElements, tooManyElements } from './many-elements.ts';
 import { manyPartitions } from './many-partitions.ts';
+import { manyUploads } from './many-uploads.ts';
 import { timeLookups } from './time-lookups.ts';
 import { tooLarge } from './too-large.ts';
 import { slowReaders, waitingFetches } from './waiting.ts';
@@ -61,6 +62,12 @@ test('a killed node with more partitions than open files starts again with all r
   const { openFilesMax, heapMebibytes } = bounds;
 
   await killedWithPartitions(await startNode({ openFilesMax, nodeFlags: [`--max-old-space-size=${heapMebibytes}`] }));
+});
+
+test('1,000 busy producers stay within the memory budget', async ({ need, startNode }) => {
+  need(findProcessFiles());
+
+  await manyUploads((await startNode()).process);
 });
 
 async function beside(stage: Stage, { prepare }: Load): Promise<void> {

@@ -19,8 +19,8 @@ export const requestObjectsMemoryShare: number = 1 / 32;
  */
 export const readAheadMemoryShare: number = 1 / 32;
 /**
- * The share of `memory.max.bytes` for the larger HTTP/2 windows of busy gRPC producers, across all listeners. At the limit, further
- * producers keep a window of 2 MiB, which slows them down only on a link with a long round trip.
+ * The share of `memory.max.bytes` that the busy SDK producers divide among their HTTP/2 windows. Each gets between 64 KiB and 32 MiB,
+ * and can send at least half of that in each round trip.
  */
 export const uploadWindowMemoryShare: number = 3 / 32;
 /**

@@ -24,7 +24,7 @@ export interface MemoryShares {
   readonly requestObjectBytes: number;
   /** Bytes that arrive while a connection waits for earlier responses. */
   readonly readAheadBytes: number;
-  /** What the HTTP/2 windows of uploads have above the usual ones. */
+  /** The HTTP/2 windows of busy producers. */
   readonly uploadWindowBytes: number;
   /** Fetched batches, from the log to the socket. */
   readonly responseBytes: number;

@@ -49,23 +49,23 @@ export const flowControlWindowBytes = 8_388_608;
  */
 export const serverStreamWindowBytes = 2_097_152;
 
-/** `serverStreamWindowBytes` until the connection has logged in. */
-export const beforeLoginStreamWindowBytes = 65_536;
+/** `serverStreamWindowBytes` until a connection has logged in and begun a call, and the window of uploads when there are very many. */
+export const smallestStreamWindowBytes = 65_536;
 
 /** Bytes of all calls on one connection that are on their way to a server. At the limit, the client stops sending. */
 export const serverConnectionWindowBytes = 8_388_608;
 
+/** `serverStreamWindowBytes` of an upload while a server has no other. Node renews a window when half of it is used. */
+export const uploadStreamWindowBytesMax = 33_554_432;
+
+/** Bytes of the largest pooled request that is read without a reservation. A larger one waits until the server has memory for it. */
+export const unreservedRequestBytesMax = 65_536;
+
 /**
- * `serverStreamWindowBytes` on a connection for uploads. Node renews a window when half of it is used, so this is twice the five requests
- * of 1 MiB with which a producer starts.
+ * Milliseconds for which an incomplete request keeps its reservation. Then its memory counts as free, so that a client which has stalled
+ * does not block the others.
  */
-export const uploadStreamWindowBytes = 10_485_760;
-
-/** `uploadStreamWindowBytes` while a server has few uploads. It is for producers that have raised their number of requests in flight. */
-export const wideStreamWindowBytes = 33_554_432;
-
-/** The share of a server's memory for uploads within which calls get `wideStreamWindowBytes`. The rest is kept for later uploads. */
-export const wideWindowsShare: number = 2 / 3;
+export const requestReservationMsMax = 5_000;
 
 /** `serverConnectionWindowBytes` on a connection for uploads. */
 export const uploadConnectionWindowBytes = 67_108_864;

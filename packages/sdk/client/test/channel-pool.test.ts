@@ -40,7 +40,7 @@ beforeEach(async () => {
       streamsPerConnectionMax: 100,
       connectionsMax: 100,
       healthAndReflection: false,
-      uploadMemory: { bytesMax: Infinity },
+      uploadMemory: { windowBytesMax: Infinity, reserve: () => expect.unreachable() },
     },
     [
       serve(echo, (stream, { peer }) => {

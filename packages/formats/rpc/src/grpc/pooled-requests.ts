@@ -4,8 +4,10 @@
  * buffers of a pool. If the library's internals differ from the tested ones, nothing is replaced, which works but is
  * slower.
  */
+import type { Http2Stream } from 'node:http2';
 import type { ServerInterceptor } from '@grpc/grpc-js';
 import { type BufferPool, type BufferRef, pooledBytesMin } from '@ottla/base';
+import { type Reserving, ReservingDecoder } from './reserved-requests.ts';
 import { SocketReads } from './socket-reads.ts';
 
 /** The pooled buffer of a message, by its memory. */
@@ -15,6 +17,7 @@ export type MessageBufferRefs = WeakMap<ArrayBufferLike, BufferRef>;
 interface LibraryCall {
   decoder: { write(bytes: Buffer): Buffer[] };
   readonly maxReceiveMessageSize: number;
+  readonly stream: Http2Stream;
 }
 
 /** Lets the methods at `paths` read their messages into pooled memory. `bufferRefs` receives the references. */
@@ -22,10 +25,12 @@ export function poolRequests(
   buffers: BufferPool,
   paths: ReadonlySet<string>,
   bufferRefs: MessageBufferRefs,
+  reserving?: Reserving,
 ): ServerInterceptor {
   const interceptor = ({ path }: { readonly path: string }, call: LibraryCall): LibraryCall => {
-    if (paths.has(path) && hasTestedShape(call))
-      call.decoder = new PooledDecoder(buffers, bufferRefs, call.maxReceiveMessageSize);
+    if (!paths.has(path) || !hasTestedShape(call)) return call;
+    const decoder = new PooledDecoder(buffers, bufferRefs, call.maxReceiveMessageSize);
+    call.decoder = reserving === undefined ? decoder : new ReservingDecoder(decoder, call.stream, reserving);
     return call;
   };
   return interceptor as unknown as ServerInterceptor;
@@ -48,7 +53,7 @@ export function messageBytesOf(header: Buffer, messageBytesMax: number): number 
 
 /**
  * Splits the received bytes into messages, each with its header. The memory of a message is taken when all of its bytes
- * have arrived, so that a length field alone reserves nothing.
+ * have arrived, so that a length field alone allocates nothing.
  */
 export class PooledDecoder {
   readonly #buffers: BufferPool;
@@ -66,6 +71,11 @@ export class PooledDecoder {
     this.#buffers = buffers;
     this.#bufferRefs = bufferRefs;
     this.#messageBytesMax = messageBytesMax;
+  }
+
+  /** The size of the incomplete message, once its header has arrived. */
+  get messageBytes(): number | undefined {
+    return this.#messageBytes;
   }
 
   /** The messages that these bytes complete. Like the library's decoder, it throws if a message is too large. */

@@ -10,6 +10,7 @@ import {
   type RpcListener,
   type RpcRegistration,
   type RpcServerOptions,
+  type RpcUploadMemory,
   ThrottledLog,
   type Timers,
 } from '@ottla/base';
@@ -40,8 +41,6 @@ export interface GrpcServerPorts {
   readonly logger?: Logger;
 }
 
-const windowsByMemory = new WeakMap<object, ReceiveWindows>();
-
 /** Starts a server. Throws a `NetworkError` if that fails. `closing` is called when the listener begins to close. */
 export async function listenGrpc(
   ports: GrpcServerPorts,
@@ -50,15 +49,14 @@ export async function listenGrpc(
   closing: () => void,
 ): Promise<RpcListener> {
   const bufferRefs: MessageBufferRefs = new WeakMap();
-  const pooling = poolingInterceptors(ports.buffers, registrations, bufferRefs);
+  const pooling = poolingInterceptors(ports, options.uploadMemory, registrations, bufferRefs);
   const interceptors = [acceptResponseParts, limitHealthRequests, ...pooling];
   const server = new Server({ ...settings(options), interceptors });
   const open = new Set<GrpcServerStream>();
   const { clock, timers } = ports;
   const stream = { bufferRefs, responseBytesMax: options.messageBytesMax, next: timers.next.bind(timers) };
   const secured = options.tls && new SecuredSessions(options.tls);
-  const { uploadMemory = { bytesMax: 0 } } = options;
-  const windows = windowsByMemory.getOrInsertComputed(uploadMemory, () => new ReceiveWindows(uploadMemory.bytesMax));
+  const windows = windowsOf(options.uploadMemory);
   const pending = options.requiresLogin === true ? new PendingSessions(timers, windows) : undefined;
   for (const registration of registrations) register(server, registration, { clock, open, stream, secured, pending });
   const { port, http2Servers } = await listenOn(options.host, (host) => bind(server, host, options.port));
@@ -82,14 +80,22 @@ export async function listenGrpc(
   };
 }
 
+const windowsByMemory = new WeakMap<RpcUploadMemory, ReceiveWindows>();
+
+function windowsOf(memory: RpcUploadMemory | undefined): ReceiveWindows {
+  if (memory === undefined) return new ReceiveWindows(0);
+  return windowsByMemory.getOrInsertComputed(memory, () => new ReceiveWindows(memory.windowBytesMax));
+}
+
 /** The interceptor for methods whose handlers take requests in borrowed memory. */
 function poolingInterceptors(
-  buffers: BufferPool | undefined,
+  { buffers, timers }: GrpcServerPorts,
+  memory: RpcUploadMemory | undefined,
   registrations: readonly RpcRegistration[],
   bufferRefs: MessageBufferRefs,
 ): ServerInterceptor[] {
   const paths = registrations.filter(({ borrowsRequests }) => borrowsRequests).map(({ method }) => method.path);
-  return buffers === undefined ? [] : [poolRequests(buffers, new Set(paths), bufferRefs)];
+  return buffers === undefined ? [] : [poolRequests(buffers, new Set(paths), bufferRefs, memory && { memory, timers })];
 }
 
 const plainTextRefusal =

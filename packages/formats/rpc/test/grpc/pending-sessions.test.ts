@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { type ClientHttp2Session, type ClientHttp2Stream, connect } from 'node:http2';
 import { createConnection } from 'node:net';
-import { type RpcListener, serve, type Timers } from '@ottla/base';
+import { type RpcListener, type RpcUploadMemory, serve, type Timers } from '@ottla/base';
 import { afterEach, expect, it, onTestFinished } from 'vitest';
 import { uploadKey } from '../../src/grpc/receive-windows.ts';
 import { clusterService, createGrpcNetwork, healthService } from '../../src/index.ts';
@@ -11,7 +11,7 @@ import {
   openBeforeLoginPerHostMax,
   serverStreamWindowBytes,
   streamsPerOpenCall,
-  uploadStreamWindowBytes,
+  uploadStreamWindowBytesMax,
 } from '../../src/limits.ts';
 import { clock, timers } from '../real-ports.ts';
 
@@ -29,8 +29,14 @@ let listener: RpcListener;
 let calls = 0;
 const sessions: ClientHttp2Session[] = [];
 
+/** It suffices for one largest window. No method here borrows requests. */
+const newUploadMemory = (): RpcUploadMemory => ({
+  windowBytesMax: uploadStreamWindowBytesMax,
+  reserve: () => expect.unreachable(),
+});
+
 /** A call with the header `authorization` logs in. No call is read or gets a response. */
-async function listen(connectionsMax = 100, uploadMemory = { bytesMax: uploadStreamWindowBytes }): Promise<void> {
+async function listen(connectionsMax = 100, uploadMemory = newUploadMemory()): Promise<void> {
   const nothing = (): void => undefined;
   const limits = {
     messageBytesMax: 10_000_000,
@@ -105,27 +111,24 @@ it('gives an upload its larger window only after the login', async () => {
   expect(session.remoteSettings.initialWindowSize).toBe(65_536);
 
   call(session, { authorization: 'yes' });
-  await expect.poll(() => session.remoteSettings.initialWindowSize).toBe(uploadStreamWindowBytes);
+  await expect.poll(() => session.remoteSettings.initialWindowSize).toBe(uploadStreamWindowBytesMax);
 });
 
-it('passes the only large window on when its connection closes, also to another server with the same memory', async () => {
-  const uploadMemory = { bytesMax: uploadStreamWindowBytes };
+it('divides the memory between the uploads of two servers, until one connection closes', async () => {
+  const uploadMemory = newUploadMemory();
   await listen(100, uploadMemory);
   const firstListener = listener;
   onTestFinished(() => firstListener.close(0));
   const first = await loggedIn();
-  call(first, { [uploadKey]: '1' });
-  await once(first, 'remoteSettings');
   await listen(100, uploadMemory);
   const second = await loggedIn();
 
-  call(second, { [uploadKey]: '1' });
-  await expect.poll(() => calls).toBe(2);
-  await respondsToPing(second);
-  expect(second.remoteSettings.initialWindowSize).toBe(serverStreamWindowBytes);
-  first.destroy();
+  for (const session of [first, second]) call(session, { [uploadKey]: '1' });
 
-  await expect.poll(() => second.remoteSettings.initialWindowSize).toBe(uploadStreamWindowBytes);
+  const windows = (): unknown[] => [first, second].map(({ remoteSettings }) => remoteSettings.initialWindowSize);
+  await expect.poll(windows).toEqual([uploadStreamWindowBytesMax / 2, uploadStreamWindowBytesMax / 2]);
+  first.destroy();
+  await expect.poll(() => second.remoteSettings.initialWindowSize).toBe(uploadStreamWindowBytesMax);
 });
 
 it('closes silent connections and those that only watch the health at the deadline, and no others', async () => {

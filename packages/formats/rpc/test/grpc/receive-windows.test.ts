@@ -6,40 +6,62 @@ import {
   createServer,
   type Http2Session,
   type Http2Stream,
+  type IncomingHttpHeaders,
   type ServerHttp2Stream,
   type Settings,
 } from 'node:http2';
 import type { AddressInfo } from 'node:net';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { ReceiveWindows, uploadKey } from '../../src/grpc/receive-windows.ts';
+import { smallestStreamWindowBytes } from '../../src/limits.ts';
 
 const mebibyte = 2 ** 20;
 /** The share for uploads of a node with its default settings. */
 const budgetMiB = 48;
 
-/** Stands in for a session of Node. It records the largest window that each of its open calls has had. */
+/** Stands in for a stream of Node. */
+class Call extends EventEmitter {
+  readonly session: Session;
+  readableLength = 0;
+
+  constructor(session: Session) {
+    super();
+    this.session = session;
+  }
+
+  read(): void {
+    this.readableLength = 0;
+    this.emit('resume');
+  }
+
+  end(): void {
+    this.session.calls.delete(this);
+    this.emit('close');
+  }
+}
+
+/** Stands in for a session of Node, and for its client. */
 class Session extends EventEmitter {
   readonly destroyed = false;
-  readonly calls = new Map<EventEmitter, number>();
-  windowMiB = 0;
-  unacknowledged = 0;
+  readonly calls = new Set<Call>();
+  /** The window that the client knows. */
+  windowBytes = smallestStreamWindowBytes;
+  readonly unacknowledged: number[] = [];
   readonly #windows: ReceiveWindows;
 
   constructor(windows: ReceiveWindows) {
     super();
     this.#windows = windows;
     windows.admit(this as unknown as Http2Session);
-    this.acknowledge();
   }
 
   get pendingSettingsAck(): boolean {
-    return this.unacknowledged > 0;
+    return this.unacknowledged.length > 0;
   }
 
   settings({ initialWindowSize = 0 }: Settings): void {
-    this.windowMiB = initialWindowSize / mebibyte;
-    this.unacknowledged += 1;
-    for (const [call, largest] of this.calls) this.calls.set(call, Math.max(largest, this.windowMiB));
+    this.unacknowledged.push(initialWindowSize);
   }
 
   setLocalWindowSize(): void {
@@ -47,67 +69,95 @@ class Session extends EventEmitter {
   }
 
   acknowledge(): void {
-    this.unacknowledged = 0;
+    this.windowBytes = this.unacknowledged.shift() ?? this.windowBytes;
     this.emit('localSettings');
   }
 
-  /** Returns the function that ends the call. */
-  upload(): () => void {
-    const call = Object.assign(new EventEmitter(), { session: this });
-    this.#windows.callBegan(call as unknown as Http2Stream, { [uploadKey]: '1' });
-    this.calls.set(call, this.windowMiB);
-    return () => {
-      this.calls.delete(call);
-      call.emit('close');
-    };
+  call(headers: IncomingHttpHeaders = { [uploadKey]: '1' }): Call {
+    const call = new Call(this);
+    this.calls.add(call);
+    this.#windows.callBegan(call as unknown as Http2Stream, headers);
+    return call;
+  }
+
+  /** The client sends what it may, and the server reads nothing. */
+  fill(): void {
+    for (const call of this.calls) call.readableLength = Math.max(call.readableLength, this.windowBytes);
   }
 }
 
-function sessionsOf(count: number): Session[] {
-  const windows = new ReceiveWindows(budgetMiB * mebibyte);
+function sessionsOf(count: number, bytesMax = budgetMiB * mebibyte): Session[] {
+  const windows = new ReceiveWindows(bytesMax);
   return Array.from({ length: count }, () => new Session(windows));
 }
 
-test('the first upload gets 32 MiB, later ones 10 MiB, and the rest the usual 2 MiB until memory is free', () => {
-  const sessions = sessionsOf(4);
+/** The windows in MiB, once all changes are acknowledged. */
+function settled(sessions: readonly Session[]): number[] {
+  for (let waiting; (waiting = sessions.find((one) => one.pendingSettingsAck)) !== undefined;) waiting.acknowledge();
+  return sessions.map(({ windowBytes }) => windowBytes / mebibyte);
+}
 
-  const ends = sessions.map((session) => session.upload());
-
-  expect(sessions.map(({ windowMiB }) => windowMiB)).toEqual([32, 10, 10, 2]);
-  ends[2]!();
-  expect([sessions[2]!.windowMiB, sessions[3]!.windowMiB]).toEqual([2, 10]);
-});
-
-test.each([1, 10, 100, 1_000])('1,000 uploads on %i connections stay within the budget, and return it', (count) => {
+test.each([
+  [1, 32],
+  [2, 16],
+  [10, 4],
+  [100, 1 / 4],
+  [1_000, 1 / 16],
+])('%i uploads get %d MiB each, and the last one gets all memory back', (count, windowMiB) => {
   const sessions = sessionsOf(count);
-  const ends: (() => void)[] = [];
-  let mostMiB = 0;
 
-  for (let index = 0; index < 1_500; index += 1) {
-    const session = sessions[index % count]!;
-    ends.push(session.upload());
-    if (index % 3 === 2) ends.shift()!();
-    session.acknowledge();
-    let aboveUsualMiB = 0;
-    for (const { calls } of sessions) for (const largest of calls.values()) aboveUsualMiB += largest - 2;
-    mostMiB = Math.max(mostMiB, aboveUsualMiB);
-  }
+  const calls = sessions.map((session) => session.call());
 
-  expect(ends).toHaveLength(1_000);
-  expect(mostMiB).toBeGreaterThan(budgetMiB / 2);
-  expect(mostMiB).toBeLessThanOrEqual(budgetMiB);
-  for (const end of ends) end();
-  sessions[0]!.acknowledge();
-  sessions[0]!.upload();
-  expect(sessions[0]!.windowMiB).toBe(32);
+  expect(new Set(settled(sessions))).toEqual(new Set([windowMiB]));
+  for (const call of calls.slice(1)) call.end();
+  expect(settled(sessions)).toEqual([32, ...calls.slice(1).map(() => 1 / 16)]);
 });
 
-test('short uploads do not pile up settings that the client has yet to acknowledge', () => {
-  const [session] = sessionsOf(1);
+test('a window grows only when the upload that has filled its former one is read', () => {
+  const sessions = sessionsOf(3);
+  const first = sessions[0]!.call();
+  settled(sessions);
+  sessions[0]!.fill();
 
-  for (let count = 0; count < 20; count += 1) session!.upload()();
+  for (const session of sessions.slice(1)) session.call();
 
-  expect(session!.unacknowledged).toBe(2);
+  expect(settled(sessions)).toEqual([16, 16, 1 / 4]);
+  first.read();
+  expect(settled(sessions)).toEqual([16, 16, 16]);
+});
+
+test('a connection with an ordinary call keeps 2 MiB beside many uploads, and so does a server without a budget', () => {
+  const sessions = sessionsOf(100);
+  const withoutBudget = sessionsOf(1, 0);
+
+  sessions[0]!.call({});
+  for (const session of [...sessions, ...withoutBudget]) session.call();
+
+  expect([settled(sessions).slice(0, 2), settled(withoutBudget)]).toEqual([[2, 1 / 4], [2]]);
+});
+
+test('uploads that fill their windows stay within the budget in any order of events, and one change is on its way at most', () => {
+  const event = fc.tuple(fc.constantFrom('begin', 'acknowledge', 'acknowledge', 'read', 'end'), fc.nat(11));
+  fc.assert(
+    fc.property(fc.array(event, { minLength: 200, maxLength: 400 }), (events) => {
+      const sessions = sessionsOf(12);
+      for (const [kind, index] of events) {
+        const session = sessions[index]!;
+        const [call] = session.calls;
+        // A connection whose upload has ended may still have its large window, which the next one uses until the change arrives.
+        if (kind === 'begin' && call === undefined && !session.pendingSettingsAck) session.call();
+        else if (kind === 'acknowledge') session.acknowledge();
+        else if (kind === 'read' || kind === 'end') call?.[kind]();
+        for (const one of sessions) one.fill();
+
+        const unread = sessions.flatMap(({ calls }) => [...calls].map(({ readableLength }) => readableLength));
+        const countedBytes = unread.reduce((sum, bytes) => sum + Math.max(0, bytes - 3 * smallestStreamWindowBytes), 0);
+        expect(countedBytes).toBeLessThanOrEqual(budgetMiB * mebibyte);
+        expect(session.unacknowledged.length).toBeLessThanOrEqual(1);
+      }
+    }),
+    { numRuns: 30 },
+  );
 });
 
 test.each(['read', 'unread'])(
@@ -139,7 +189,7 @@ test.each(['read', 'unread'])(
     await untilWindowIs(32);
     await new Promise((written) => first.write(Buffer.alloc(14 * mebibyte), written));
 
-    for (let count = 0; count < 10; count += 1) upload();
+    for (let count = 0; count < 20; count += 1) upload();
     await untilWindowIs(2);
     first.end(Buffer.alloc(5 * mebibyte));
 

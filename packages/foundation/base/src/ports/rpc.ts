@@ -120,12 +120,20 @@ export interface RpcServerOptions {
   readonly guardReflection?: ((methods: readonly RpcRegistration[]) => readonly RpcRegistration[]) | undefined;
   /** Gives a connection little time and memory, until a call on it has reported `loggedIn`. */
   readonly requiresLogin?: boolean;
-  /**
-   * The bytes by which the receive windows of all uploads together may exceed the usual ones. Servers that get the same object share
-   * them. Default: none.
-   */
-  readonly uploadMemory?: { readonly bytesMax: number };
+  /** Servers that get the same object share it. Without it, uploads are ordinary calls, and no request waits for memory. */
+  readonly uploadMemory?: RpcUploadMemory;
   readonly tls?: TlsServer | undefined;
+}
+
+/** The memory for requests that no handler has seen yet. */
+export interface RpcUploadMemory {
+  /** The bytes that the receive windows of all uploads divide among them. */
+  readonly windowBytesMax: number;
+  /**
+   * Reserves the memory for a request of a method with `borrowsRequests`, and calls `granted` when it may be read, possibly at once.
+   * The returned function ends the wait or the reservation; call it once.
+   */
+  reserve(bytes: number, granted: () => void): () => void;
 }
 
 export interface RpcListener {

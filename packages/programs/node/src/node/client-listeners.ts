@@ -122,7 +122,10 @@ async function openGrpcListeners(
     messageBytesMax: grpcMessageBytesMax,
     streamsPerConnectionMax: grpcStreamsPerConnectionMax,
     connectionsMax: connectionsAllowed(connectionsMax, platform.files.handlesMax),
-    uploadMemory: { bytesMax: memory.uploadWindowBytes },
+    uploadMemory: {
+      windowBytesMax: memory.uploadWindowBytes,
+      reserve: admission.frameMemory.reserve.bind(admission.frameMemory),
+    },
     healthAndReflection: true,
   };
   const servers: RpcListener[] = [];
