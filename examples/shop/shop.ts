@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, Server } from 'node:net';
 import { connect, consoleHandler } from 'ottla';
 import { openDatabase } from './database.ts';
 import { startConnectors, startEmbedded } from './embedded.ts';
@@ -93,8 +93,10 @@ await once(server.listen(port, '127.0.0.1'), 'listening');
 // `docker stop` kills a process after 10 seconds.
 async function stop(): Promise<void> {
   if (!server.listening) return;
+  setTimeout(() => server.closeIdleConnections(), 1_000).unref();
   setTimeout(() => server.closeAllConnections(), 2_000).unref();
-  await once(server.close(), 'close');
+  // Only stop listening: `server.close` would also drop new connections whose request is still on its way.
+  await once(Server.prototype.close.call(server), 'close');
   await client.close('6s');
   await pool?.end();
   await node?.stop();
