@@ -69,7 +69,7 @@ const sections: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'programs/node': 'grantedMemoryShare heapMemoryFactor',
     'broker/broker':
       'requestMemoryShare uploadWindowMemoryShare responseMemoryShare tailCacheMemoryShare writeQueueMemoryShare coordinationMemoryShare',
-    'broker/admission': 'frameShareOfMemory',
+    'broker/admission': 'frameShareOfMemory arrivalShareOfMemory',
     'metadata/metadata-core':
       'metadataHeapShare metadataKindReservedBytes nodeHeapBytes partitionStateHeapBytes partitionLogHeapBytes',
   },

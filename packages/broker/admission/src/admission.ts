@@ -1,6 +1,7 @@
 import type { ProtocolOutcome } from '@ottla/base';
 import type { PendingWrites } from '@ottla/log';
 import type { AuditLog, Authenticator, Caller, OpenCalls, Operation, Resource } from '@ottla/login';
+import { ArrivalMemory } from './arrival-memory.ts';
 import type { Authorizer } from './authorization/authorizer.ts';
 import { ConnectionLimits } from './connection-limits.ts';
 import { FrameMemory } from './frame-memory.ts';
@@ -36,6 +37,8 @@ export class Admission {
   readonly requestMemory: MemoryBudget;
   /** The part of the request memory that incomplete frames use. */
   readonly frameMemory: FrameMemory;
+  /** The same for gRPC requests. */
+  readonly arrivalMemory: ArrivalMemory;
   /** Memory for bytes that are read ahead. When it is used up, connections stop reading ahead. */
   readonly readAheadMemory: MemoryBudget;
   readonly responseMemory: MemoryBudget;
@@ -50,6 +53,7 @@ export class Admission {
     this.connections = new ConnectionLimits(options);
     this.requestMemory = new MemoryBudget(options.requestMemoryBytes);
     this.frameMemory = new FrameMemory(this.requestMemory);
+    this.arrivalMemory = new ArrivalMemory(this.requestMemory);
     this.readAheadMemory = new MemoryBudget(options.readAheadMemoryBytes);
     const { responseMemoryBytes } = options;
     this.responseMemory = new MemoryBudget(responseMemoryBytes, responseMemoryBytes * responseReserveShare);

@@ -62,23 +62,6 @@ export class FrameMemory {
     };
   }
 
-  /**
-   * For a listener that counts a complete request anew. Calls `granted` when the memory is taken, possibly at once. Returns the
-   * function that cancels the wait, or gives the memory back.
-   */
-  reserve(bytes: number, granted: () => void): () => void {
-    let isGranted = this.tryTake(bytes);
-    if (isGranted) {
-      granted();
-      return () => this.dropped(bytes);
-    }
-    const cancel = this.wait(bytes, () => {
-      isGranted = true;
-      granted();
-    });
-    return () => (isGranted ? this.dropped(bytes) : cancel());
-  }
-
   /** A frame is complete. Its memory stays in use, but as that of an ordinary request. */
   finished(bytes: number): void {
     this.#shareOf(bytes)?.give(bytes);

@@ -90,15 +90,3 @@ test('for any sequence of events, no memory is lost and no limit is exceeded', a
     { numRuns: 500 },
   );
 });
-
-test('a reservation that is given up takes no memory, whether it was granted at once, later or never', () => {
-  const budget = new MemoryBudget(10 * mebibyte);
-  const frames = new FrameMemory(budget);
-  const granted: number[] = [];
-
-  const ends = [0, 1, 2, 3, 4, 5].map((index) => frames.reserve(mebibyte, () => granted.push(index)));
-
-  expect(granted).toEqual([0, 1, 2, 3]);
-  for (const index of [4, 0, 1, 2, 3, 5]) ends[index]!();
-  expect([granted, budget.usedBytes, frames.isShort]).toEqual([[0, 1, 2, 3, 5], 0, false]);
-});

@@ -58,14 +58,20 @@ export const serverConnectionWindowBytes = 8_388_608;
 /** `serverStreamWindowBytes` of an upload while a server has no other. Node renews a window when half of it is used. */
 export const uploadStreamWindowBytesMax = 33_554_432;
 
+/** Milliseconds in which the uploads of a connection must send `busyUploadBytesMin`. */
+export const uploadPeriodMs = 2_000;
+
+/** With less, a connection gets the smallest window. That window has as many bytes, so the next burst enlarges it after one round trip. */
+export const busyUploadBytesMin: number = smallestStreamWindowBytes;
+
 /** Bytes of the largest pooled request that is read without a reservation. A larger one waits until the server has memory for it. */
 export const unreservedRequestBytesMax = 65_536;
 
-/**
- * Milliseconds for which an incomplete request keeps its reservation. Then its memory counts as free, so that a client which has stalled
- * does not block the others.
- */
-export const requestReservationMsMax = 5_000;
+/** Milliseconds in which a request with a reservation must grow by `reservedProgressBytesMin`. */
+export const reservationCheckMs = 5_000;
+
+/** With less, the request loses its reservation and continues without one, so that a client which has stalled does not block the others. */
+export const reservedProgressBytesMin = 65_536;
 
 /** `serverConnectionWindowBytes` on a connection for uploads. */
 export const uploadConnectionWindowBytes = 67_108_864;

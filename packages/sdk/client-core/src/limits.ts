@@ -12,12 +12,6 @@ export const limitedStreamsMax = 100;
  */
 export const sharedInFlightBytesMax = 65_536;
 
-/**
- * Milliseconds between the checks of a producer on the second connection. If it has stayed within `sharedInFlightBytesMax` since the last
- * one, it returns to the shared connection, and the node can give its larger window to another producer.
- */
-export const uploadCheckMs = 5000;
-
 /** Bytes that a producer sends on the shared connection after the second one has failed. Then it tries that one again. */
 export const uploadRetryBytes = 67_108_864;
 

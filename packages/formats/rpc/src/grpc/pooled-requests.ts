@@ -14,7 +14,7 @@ import { SocketReads } from './socket-reads.ts';
 export type MessageBufferRefs = WeakMap<ArrayBufferLike, BufferRef>;
 
 /** The internal parts of the library's call that are used. A test checks that they exist. */
-interface LibraryCall {
+export interface LibraryCall {
   decoder: { write(bytes: Buffer): Buffer[] };
   readonly maxReceiveMessageSize: number;
   readonly stream: Http2Stream;

@@ -5,16 +5,19 @@
  * waits for the other until a keep-alive fails. So a client sends its uploads on a separate connection, which has only small responses,
  * and only that connection gets windows large enough for a slow network.
  *
- * A paused call keeps a whole window in memory, so the uploads divide a budget evenly. With 48 MiB, one upload gets 32 MiB, ten get 4 MiB
- * each, and 1,000 keep the smallest window. A window shrinks at once, but it grows only into free memory: an upload that has filled its
- * former window holds that memory until it is read.
+ * A paused call keeps a whole window in memory, so the busy uploads divide a budget evenly. With 48 MiB, one gets 32 MiB, ten get 4 MiB
+ * each, and 1,000 keep the smallest window, as do those that have become quiet. A window shrinks at once. It grows when its upload is
+ * read, and only into free memory: another upload that has filled its former window holds that memory until it is read.
  */
 import type { Http2Server, Http2Session, Http2Stream, IncomingHttpHeaders } from 'node:http2';
+import type { Clock } from '@ottla/base';
 import {
+  busyUploadBytesMin,
   serverConnectionWindowBytes,
   serverStreamWindowBytes,
   smallestStreamWindowBytes,
   uploadConnectionWindowBytes,
+  uploadPeriodMs,
   uploadStreamWindowBytesMax,
 } from '../limits.ts';
 
@@ -26,6 +29,10 @@ interface Connection {
   readonly session: Http2Session;
   readonly uploads: Set<Http2Stream>;
   isAdmitted: boolean;
+  /** What its uploads have read in the current period. */
+  readBytes: number;
+  /** The number of its uploads while it is busy, and otherwise 0. */
+  busyCount: number;
   /** The part of a window that is not counted. A proxy may put ordinary calls beside uploads, and those keep their usual window. */
   baseBytes: number;
   /** The window that was sent last. */
@@ -38,16 +45,22 @@ interface Connection {
 
 export class ReceiveWindows {
   readonly #bytesMax: number;
+  readonly #clock: Pick<Clock, 'monotonicMs'>;
   readonly #connections = new WeakMap<Http2Session, Connection>();
-  /** The connections with an open upload, the oldest first. */
+  /** The connections with an open upload. */
   readonly #uploading = new Set<Connection>();
-  #uploadCount = 0;
+  /** The sum over all connections. */
+  #busyCount = 0;
+  /** The window that each busy upload may have. A power of two, so that few changes of `#busyCount` change it. */
+  #shareBytes = 0;
   /** The sum over all connections. It exceeds `#bytesMax` only if an upload has begun on a connection whose window has yet to shrink. */
   #reservedBytes = 0;
+  #periodEndMs = 0;
 
-  /** With 0, uploads are ordinary calls. */
-  constructor(bytesMax: number) {
+  /** With a budget of 0, uploads are ordinary calls. */
+  constructor(bytesMax: number, clock: Pick<Clock, 'monotonicMs'>) {
     this.#bytesMax = bytesMax;
+    this.#clock = clock;
   }
 
   /**
@@ -62,7 +75,7 @@ export class ReceiveWindows {
   admit(session: Http2Session): void {
     const connection = this.#connectionOf(session);
     connection.isAdmitted = true;
-    this.#update(connection);
+    this.#resize(connection);
   }
 
   callBegan(stream: Http2Stream, headers: IncomingHttpHeaders): void {
@@ -71,7 +84,7 @@ export class ReceiveWindows {
     if (headers[uploadKey] !== undefined && this.#bytesMax > 0) this.#addUpload(connection, stream);
     else if (connection.baseBytes < serverStreamWindowBytes) {
       connection.baseBytes = serverStreamWindowBytes;
-      this.#update(connection);
+      this.#resize(connection);
     }
   }
 
@@ -81,43 +94,56 @@ export class ReceiveWindows {
         session,
         uploads: new Set(),
         isAdmitted: false,
+        readBytes: 0,
+        busyCount: 0,
         baseBytes: smallestStreamWindowBytes,
         windowBytes: smallestStreamWindowBytes,
         formerBytes: smallestStreamWindowBytes,
         reservedBytes: 0,
       };
-      session.on('localSettings', () => this.#update(connection));
+      session.on('localSettings', () => this.#resize(connection));
       return connection;
     });
   }
 
   #addUpload(connection: Connection, stream: Http2Stream): void {
     const { uploads } = connection;
-    // The library resumes the stream for each request that it reads.
-    stream.on('resume', () => this.#update(connection));
+    stream.on('data', ({ length }: Buffer) => this.#read(connection, length));
     stream.once('close', () => {
       uploads.delete(stream);
       if (uploads.size === 0) this.#uploading.delete(connection);
-      this.#update(connection, -1);
+      this.#setBusy(connection, connection.busyCount > 0);
     });
     uploads.add(stream);
     this.#uploading.add(connection);
-    this.#update(connection, 1);
+    // A client opens an upload because it has much to send.
+    this.#read(connection, busyUploadBytesMin);
   }
 
-  /** Resizes a connection, and all others if their share has changed or memory has become free. */
-  #update(connection: Connection, addedUploads = 0): void {
-    const shareBytes = this.#shareBytes;
-    const reservedBytes = this.#reservedBytes;
-    this.#uploadCount += addedUploads;
+  /** Quiet uploads matter only while another one is read, so the periods need no timer. */
+  #read(connection: Connection, bytes: number): void {
+    connection.readBytes += bytes;
+    this.#setBusy(connection, connection.busyCount > 0 || connection.readBytes >= busyUploadBytesMin);
+    const nowMs = this.#clock.monotonicMs();
+    if (nowMs < this.#periodEndMs) return;
+    this.#periodEndMs = nowMs + uploadPeriodMs;
+    for (const one of this.#uploading) {
+      this.#setBusy(one, one.readBytes >= busyUploadBytesMin);
+      one.readBytes = 0;
+    }
+  }
+
+  #setBusy(connection: Connection, isBusy: boolean): void {
+    const busyCount = isBusy ? connection.uploads.size : 0;
+    if (busyCount !== connection.busyCount) {
+      this.#busyCount += busyCount - connection.busyCount;
+      connection.busyCount = busyCount;
+      const formerBytes = this.#shareBytes;
+      const evenBytes = this.#bytesMax / Math.max(1, this.#busyCount);
+      this.#shareBytes = Math.min(uploadStreamWindowBytesMax, 2 ** Math.floor(Math.log2(evenBytes)));
+      if (this.#shareBytes < formerBytes) for (const other of this.#uploading) this.#resize(other);
+    }
     this.#resize(connection);
-    if (this.#shareBytes === shareBytes && this.#reservedBytes >= reservedBytes) return;
-    for (const other of this.#uploading) this.#resize(other);
-  }
-
-  /** A power of two, so that few changes of the number of uploads change it. */
-  get #shareBytes(): number {
-    return Math.min(uploadStreamWindowBytesMax, 2 ** Math.floor(Math.log2(this.#bytesMax / (this.#uploadCount || 1))));
   }
 
   #resize(connection: Connection): void {
@@ -134,7 +160,7 @@ export class ReceiveWindows {
   }
 
   #affordableWindowBytes(connection: Connection): number {
-    if (connection.uploads.size === 0) return connection.baseBytes;
+    if (connection.busyCount === 0) return connection.baseBytes;
     const freeBytes = this.#bytesMax - this.#reservedBytes + connection.reservedBytes;
     let bytes = this.#shareBytes;
     while (bytes > connection.windowBytes && heldBytes(connection, bytes) > freeBytes) bytes /= 2;

@@ -4,11 +4,11 @@
  *
  *   free ── a large request begins ──▶ waiting ── granted ──▶ reserved ── too slow ──▶ expired
  *
- * Each state returns to free when the request is complete or the call ends.
+ * Each state returns to free when the handler gets the request, or the call ends.
  */
 import type { Http2Stream } from 'node:http2';
 import type { RpcUploadMemory, Timer, Timers } from '@ottla/base';
-import { requestReservationMsMax, unreservedRequestBytesMax } from '../limits.ts';
+import { reservationCheckMs, reservedProgressBytesMin, unreservedRequestBytesMax } from '../limits.ts';
 
 export interface Reserving {
   readonly memory: Pick<RpcUploadMemory, 'reserve'>;
@@ -28,7 +28,8 @@ export class ReservingDecoder {
   #state: 'free' | 'waiting' | 'reserved' | 'expired' = 'free';
   /** Defined while it is waiting or reserved. */
   #release: (() => void) | undefined;
-  #expiry: Timer | undefined;
+  #check: Timer | undefined;
+  #bytesSinceCheck = 0;
 
   constructor(decoder: Decoder, stream: Http2Stream, reserving: Reserving) {
     this.#decoder = decoder;
@@ -39,21 +40,33 @@ export class ReservingDecoder {
 
   write(bytes: Buffer): Buffer[] {
     const messages = this.#decoder.write(bytes);
+    this.#bytesSinceCheck += bytes.length;
     // After a message, the library reads on only when the handler asks. So a call that its quota has paused reserves nothing.
-    if (messages.length > 0) this.#giveBack('free');
-    else if (this.#state === 'free') this.#reserve(this.#decoder.messageBytes ?? 0);
+    if (messages.length === 0 && this.#state === 'free') this.#reserve(this.#decoder.messageBytes ?? 0);
     if (this.#state === 'waiting') this.#stream.pause();
     return messages;
   }
 
+  /** The handler has got a request, and counts it from now on. That is later than its last byte if the call was paused meanwhile. */
+  delivered(): void {
+    this.#giveBack('free');
+  }
+
   #reserve(messageBytes: number): void {
     if (messageBytes <= unreservedRequestBytesMax) return;
-    const { memory, timers } = this.#reserving;
     this.#state = 'waiting';
-    this.#release = memory.reserve(messageBytes, () => {
+    this.#release = this.#reserving.memory.reserve(messageBytes, () => {
       this.#state = 'reserved';
-      this.#expiry = timers.after(requestReservationMsMax, () => this.#giveBack('expired'));
+      this.#checkLater();
       this.#stream.resume();
+    });
+  }
+
+  #checkLater(): void {
+    this.#bytesSinceCheck = 0;
+    this.#check = this.#reserving.timers.after(reservationCheckMs, () => {
+      if (this.#bytesSinceCheck < reservedProgressBytesMin) this.#giveBack('expired');
+      else this.#checkLater();
     });
   }
 
@@ -61,7 +74,7 @@ export class ReservingDecoder {
     const release = this.#release;
     this.#release = undefined;
     this.#state = state;
-    this.#expiry?.cancel();
+    this.#check?.cancel();
     release?.();
   }
 }

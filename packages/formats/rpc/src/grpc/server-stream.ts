@@ -16,7 +16,8 @@ import { asRpcError } from '../stream/as-rpc-error.ts';
 import { decode } from '../stream/decode.ts';
 import { MessageParts } from '../stream/message-parts.ts';
 import { SendWindow } from '../stream/send-window.ts';
-import type { MessageBufferRefs } from './pooled-requests.ts';
+import type { LibraryCall, MessageBufferRefs } from './pooled-requests.ts';
+import { ReservingDecoder } from './reserved-requests.ts';
 import { statusOf } from './status.ts';
 
 /** A call of the gRPC library, with messages as bytes. */
@@ -62,7 +63,11 @@ export class GrpcServerStream implements RpcStream<unknown> {
       this.abort(asRpcError(thrown));
       return;
     }
-    call.on('data', (bytes: Buffer) => this.#received(registration.method.request, bytes));
+    const { decoder } = libraryCallOf(call);
+    call.on('data', (bytes: Buffer) => {
+      this.#received(registration.method.request, bytes);
+      if (decoder instanceof ReservingDecoder) decoder.delivered();
+    });
     call.on('end', () => {
       if (isCutOff(call)) this.#onClientGone('cancelled', 'the client gave up the call, or its connection was lost');
       else if (!this.#isFinished) this.#handler?.ended();
@@ -170,8 +175,12 @@ function stopReadingAhead(call: GrpcServerCall): void {
  * the requests. After a real end the stream is still open for responses. A test checks these internals of the library.
  */
 function isCutOff(call: GrpcServerCall): boolean {
-  const stream = (call as unknown as { call?: { stream?: { closed: boolean; destroyed: boolean } } }).call?.stream;
+  const { stream } = libraryCallOf(call);
   return stream !== undefined && (stream.closed || stream.destroyed);
+}
+
+function libraryCallOf(call: GrpcServerCall): Partial<LibraryCall> {
+  return (call as unknown as { call?: LibraryCall }).call ?? {};
 }
 
 function tooLarge(bytes: number, bytesMax: number): RpcError {

@@ -56,7 +56,7 @@ export async function listenGrpc(
   const { clock, timers } = ports;
   const stream = { bufferRefs, responseBytesMax: options.messageBytesMax, next: timers.next.bind(timers) };
   const secured = options.tls && new SecuredSessions(options.tls);
-  const windows = windowsOf(options.uploadMemory);
+  const windows = windowsOf(options.uploadMemory, clock);
   const pending = options.requiresLogin === true ? new PendingSessions(timers, windows) : undefined;
   for (const registration of registrations) register(server, registration, { clock, open, stream, secured, pending });
   const { port, http2Servers } = await listenOn(options.host, (host) => bind(server, host, options.port));
@@ -82,9 +82,9 @@ export async function listenGrpc(
 
 const windowsByMemory = new WeakMap<RpcUploadMemory, ReceiveWindows>();
 
-function windowsOf(memory: RpcUploadMemory | undefined): ReceiveWindows {
-  if (memory === undefined) return new ReceiveWindows(0);
-  return windowsByMemory.getOrInsertComputed(memory, () => new ReceiveWindows(memory.windowBytesMax));
+function windowsOf(memory: RpcUploadMemory | undefined, clock: Clock): ReceiveWindows {
+  if (memory === undefined) return new ReceiveWindows(0, clock);
+  return windowsByMemory.getOrInsertComputed(memory, () => new ReceiveWindows(memory.windowBytesMax, clock));
 }
 
 /** The interceptor for methods whose handlers take requests in borrowed memory. */

@@ -114,21 +114,19 @@ it('gives an upload its larger window only after the login', async () => {
   await expect.poll(() => session.remoteSettings.initialWindowSize).toBe(uploadStreamWindowBytesMax);
 });
 
-it('divides the memory between the uploads of two servers, until one connection closes', async () => {
+it('divides the memory between the uploads of two servers', async () => {
   const uploadMemory = newUploadMemory();
   await listen(100, uploadMemory);
   const firstListener = listener;
   onTestFinished(() => firstListener.close(0));
   const first = await loggedIn();
+  call(first, { [uploadKey]: '1' });
+  await expect.poll(() => first.remoteSettings.initialWindowSize).toBe(uploadStreamWindowBytesMax);
   await listen(100, uploadMemory);
-  const second = await loggedIn();
 
-  for (const session of [first, second]) call(session, { [uploadKey]: '1' });
+  call(await loggedIn(), { [uploadKey]: '1' });
 
-  const windows = (): unknown[] => [first, second].map(({ remoteSettings }) => remoteSettings.initialWindowSize);
-  await expect.poll(windows).toEqual([uploadStreamWindowBytesMax / 2, uploadStreamWindowBytesMax / 2]);
-  first.destroy();
-  await expect.poll(() => second.remoteSettings.initialWindowSize).toBe(uploadStreamWindowBytesMax);
+  await expect.poll(() => first.remoteSettings.initialWindowSize).toBeLessThan(uploadStreamWindowBytesMax);
 });
 
 it('closes silent connections and those that only watch the health at the deadline, and no others', async () => {

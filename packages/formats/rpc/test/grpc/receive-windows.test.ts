@@ -14,11 +14,13 @@ import type { AddressInfo } from 'node:net';
 import * as fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { ReceiveWindows, uploadKey } from '../../src/grpc/receive-windows.ts';
-import { smallestStreamWindowBytes } from '../../src/limits.ts';
+import { smallestStreamWindowBytes, uploadPeriodMs } from '../../src/limits.ts';
 
 const mebibyte = 2 ** 20;
 /** The share for uploads of a node with its default settings. */
 const budgetMiB = 48;
+let nowMs = 0;
+const clock = { monotonicMs: () => nowMs };
 
 /** Stands in for a stream of Node. */
 class Call extends EventEmitter {
@@ -30,9 +32,9 @@ class Call extends EventEmitter {
     this.session = session;
   }
 
-  read(): void {
+  read(length = smallestStreamWindowBytes): void {
     this.readableLength = 0;
-    this.emit('resume');
+    this.emit('data', { length });
   }
 
   end(): void {
@@ -87,7 +89,7 @@ class Session extends EventEmitter {
 }
 
 function sessionsOf(count: number, bytesMax = budgetMiB * mebibyte): Session[] {
-  const windows = new ReceiveWindows(bytesMax);
+  const windows = new ReceiveWindows(bytesMax, clock);
   return Array.from({ length: count }, () => new Session(windows));
 }
 
@@ -95,6 +97,13 @@ function sessionsOf(count: number, bytesMax = budgetMiB * mebibyte): Session[] {
 function settled(sessions: readonly Session[]): number[] {
   for (let waiting; (waiting = sessions.find((one) => one.pendingSettingsAck)) !== undefined;) waiting.acknowledge();
   return sessions.map(({ windowBytes }) => windowBytes / mebibyte);
+}
+
+/** The same after each upload was read. */
+function afterReads(sessions: readonly Session[]): number[] {
+  settled(sessions);
+  for (const { calls } of sessions) for (const call of calls) call.read();
+  return settled(sessions);
 }
 
 test.each([
@@ -108,9 +117,9 @@ test.each([
 
   const calls = sessions.map((session) => session.call());
 
-  expect(new Set(settled(sessions))).toEqual(new Set([windowMiB]));
+  expect(new Set(afterReads(sessions))).toEqual(new Set([windowMiB]));
   for (const call of calls.slice(1)) call.end();
-  expect(settled(sessions)).toEqual([32, ...calls.slice(1).map(() => 1 / 16)]);
+  expect(afterReads(sessions)).toEqual([32, ...calls.slice(1).map(() => 1 / 16)]);
 });
 
 test('a window grows only when the upload that has filled its former one is read', () => {
@@ -119,11 +128,30 @@ test('a window grows only when the upload that has filled its former one is read
   settled(sessions);
   sessions[0]!.fill();
 
-  for (const session of sessions.slice(1)) session.call();
+  const others = sessions.slice(1);
+  for (const session of others) session.call();
+  settled(sessions);
 
-  expect(settled(sessions)).toEqual([16, 16, 1 / 4]);
+  expect(afterReads(others)).toEqual([16, 1 / 4]);
   first.read();
-  expect(settled(sessions)).toEqual([16, 16, 16]);
+  expect(afterReads(sessions)).toEqual([16, 16, 16]);
+});
+
+test('400 uploads with a trickle leave the memory to a busy one, and get their share back with a burst', () => {
+  const sessions = sessionsOf(401);
+  const [busy, ...quiet] = sessions.map((session) => session.call());
+
+  for (let period = 0; period < 3; period += 1) {
+    nowMs += uploadPeriodMs;
+    busy!.read();
+    for (const call of quiet) call.read(1_000);
+    settled(sessions);
+  }
+  busy!.read();
+
+  expect(settled(sessions)).toEqual([32, ...quiet.map(() => 1 / 16)]);
+  quiet[0]!.read();
+  expect(settled(sessions).slice(0, 3)).toEqual([16, 16, 1 / 16]);
 });
 
 test('a connection with an ordinary call keeps 2 MiB beside many uploads, and so does a server without a budget', () => {
@@ -133,11 +161,11 @@ test('a connection with an ordinary call keeps 2 MiB beside many uploads, and so
   sessions[0]!.call({});
   for (const session of [...sessions, ...withoutBudget]) session.call();
 
-  expect([settled(sessions).slice(0, 2), settled(withoutBudget)]).toEqual([[2, 1 / 4], [2]]);
+  expect([afterReads(sessions).slice(0, 2), settled(withoutBudget)]).toEqual([[2, 1 / 4], [2]]);
 });
 
 test('uploads that fill their windows stay within the budget in any order of events, and one change is on its way at most', () => {
-  const event = fc.tuple(fc.constantFrom('begin', 'acknowledge', 'acknowledge', 'read', 'end'), fc.nat(11));
+  const event = fc.tuple(fc.constantFrom('begin', 'acknowledge', 'acknowledge', 'read', 'end', 'wait'), fc.nat(11));
   fc.assert(
     fc.property(fc.array(event, { minLength: 200, maxLength: 400 }), (events) => {
       const sessions = sessionsOf(12);
@@ -148,6 +176,7 @@ test('uploads that fill their windows stay within the budget in any order of eve
         if (kind === 'begin' && call === undefined && !session.pendingSettingsAck) session.call();
         else if (kind === 'acknowledge') session.acknowledge();
         else if (kind === 'read' || kind === 'end') call?.[kind]();
+        else if (kind === 'wait') nowMs += uploadPeriodMs / 4;
         for (const one of sessions) one.fill();
 
         const unread = sessions.flatMap(({ calls }) => [...calls].map(({ readableLength }) => readableLength));
@@ -163,7 +192,7 @@ test('uploads that fill their windows stay within the budget in any order of eve
 test.each(['read', 'unread'])(
   'an upload with 14 MiB of %s data continues after its window has shrunk',
   async (kind) => {
-    const windows = new ReceiveWindows(budgetMiB * mebibyte);
+    const windows = new ReceiveWindows(budgetMiB * mebibyte, clock);
     // Node's default is 10 MB, and grpc-js has no such limit.
     const memory = { maxSessionMemory: 100 };
     const server = createServer(memory).listen(0, '127.0.0.1');

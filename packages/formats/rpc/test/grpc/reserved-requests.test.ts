@@ -4,7 +4,7 @@ import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } f
 import { BufferPool, type MessageCodec, type RpcMethod, type RpcStream, serve, type Timers } from '@ottla/base';
 import { expect, onTestFinished, test } from 'vitest';
 import { createGrpcNetwork } from '../../src/index.ts';
-import { requestReservationMsMax, unreservedRequestBytesMax } from '../../src/limits.ts';
+import { reservationCheckMs, reservedProgressBytesMin, unreservedRequestBytesMax } from '../../src/limits.ts';
 import { clock, timers } from '../real-ports.ts';
 
 const bytes: MessageCodec<Uint8Array> = { encode: (message) => message, decode: (encoded) => encoded };
@@ -39,7 +39,7 @@ async function served(onRequest: (stream: RpcStream<Uint8Array>) => void = () =>
   const steered: Timers = {
     ...timers,
     after: (delayMs, fire) => {
-      if (delayMs !== requestReservationMsMax) return timers.after(delayMs, fire);
+      if (delayMs !== reservationCheckMs) return timers.after(delayMs, fire);
       expiries.add(fire);
       return { cancel: () => void expiries.delete(fire) };
     },
@@ -124,17 +124,37 @@ test('a call that its handler has paused reserves nothing for its next request',
   await expect.poll(() => reservations.length).toBe(1);
 });
 
-test('a request that has stalled loses its reservation, and can still be completed', async () => {
+test('a request that is completed while its call is paused stays reserved until the handler gets it', async () => {
+  const streams: RpcStream<Uint8Array>[] = [];
+  const { reservations, received, send } = await served((stream) => void streams.push(stream));
+  const frame = frameOf(large);
+  await send(Buffer.concat([frameOf(7), frame.subarray(0, 100_000)]));
+  await expect.poll(() => reservations.length).toBe(1);
+  streams[0]!.pause();
+
+  reservations[0]!.grant();
+  await send(frame.subarray(100_000));
+
+  expect([received, reservations[0]!.releases]).toEqual([[7], 0]);
+  streams[0]!.resume();
+  await expect.poll(() => [received, reservations[0]!.releases]).toEqual([[7, large], 1]);
+});
+
+test('a slow request keeps its reservation, and one that has stalled loses it and can still be completed', async () => {
   const { reservations, received, expiries, send } = await served();
   const frame = frameOf(large);
   await send(frame.subarray(0, 1_000));
   await expect.poll(() => reservations.length).toBe(1);
   reservations[0]!.grant();
+  const releasesAtCheck = (): number => {
+    for (const check of [...expiries]) check();
+    return reservations[0]!.releases;
+  };
 
-  for (const expire of expiries) expire();
+  await send(frame.subarray(1_000, 1_000 + reservedProgressBytesMin));
 
-  expect(reservations[0]!.releases).toBe(1);
-  await send(frame.subarray(1_000));
+  expect([releasesAtCheck(), releasesAtCheck()]).toEqual([0, 1]);
+  await send(frame.subarray(1_000 + reservedProgressBytesMin));
   await expect.poll(() => received).toEqual([large]);
   expect(reservations).toMatchObject([{ releases: 1 }]);
 });

@@ -124,7 +124,7 @@ async function openGrpcListeners(
     connectionsMax: connectionsAllowed(connectionsMax, platform.files.handlesMax),
     uploadMemory: {
       windowBytesMax: memory.uploadWindowBytes,
-      reserve: admission.frameMemory.reserve.bind(admission.frameMemory),
+      reserve: admission.arrivalMemory.reserve.bind(admission.arrivalMemory),
     },
     healthAndReflection: true,
   };

@@ -12,7 +12,7 @@ import {
   type Timers,
 } from '@ottla/base';
 import { classifyFailure } from '../errors/call-failure.ts';
-import { streamRequestsMax, uploadCheckMs } from '../limits.ts';
+import { streamRequestsMax } from '../limits.ts';
 import { StreamBudget, type StreamBudgetOptions } from './stream-budget.ts';
 
 export interface Correlated {
@@ -58,8 +58,6 @@ export class RequestStream<Request extends Correlated, Response extends Correlat
   #stream: RpcStream<Request> | undefined;
   /** Events of streams with a lower number are ignored: a drained stream ends after its successor has opened. */
   #streamNumber = 0;
-  /** Runs while the open stream is an upload. */
-  #uploadCheck: Timer | undefined;
   #nextId = 1;
   #writable = true;
   #onWritable: (() => void) | undefined;
@@ -162,7 +160,9 @@ export class RequestStream<Request extends Correlated, Response extends Correlat
 
   #replaceIfDrained(): void {
     if (this.#held.size === 0 || this.#held.size < this.#waiting.size) return;
-    this.#endStream();
+    const drained = this.#stream;
+    this.#leaveStream();
+    drained?.end();
     for (const [id, request] of this.#held) {
       const waiting = this.#waiting.get(id) as Waiting<Response>;
       if (!this.#budget.fits(waiting.bytes)) return;
@@ -171,21 +171,7 @@ export class RequestStream<Request extends Correlated, Response extends Correlat
     }
   }
 
-  #endStream(): void {
-    const drained = this.#stream;
-    this.#leaveStream();
-    drained?.end();
-  }
-
-  #checkUploadLater(): void {
-    this.#uploadCheck = this.#timers.after(uploadCheckMs, () => {
-      if (this.#budget.endsUpload()) this.#endStream();
-      else this.#checkUploadLater();
-    });
-  }
-
   #leaveStream(): void {
-    this.#uploadCheck?.cancel();
     this.#stream = undefined;
     this.#streamNumber += 1;
     this.#writable = true;
@@ -200,7 +186,7 @@ export class RequestStream<Request extends Correlated, Response extends Correlat
       this.#fail(error, mayHaveBegun);
       this.#onStreamEnd?.();
     };
-    const stream = this.#openStream(
+    return this.#openStream(
       {
         message: (response) => this.#received(response),
         drained: () => {
@@ -213,8 +199,6 @@ export class RequestStream<Request extends Correlated, Response extends Correlat
       },
       { metadata: this.#metadata, isUpload: this.#budget.isUpload },
     );
-    if (this.#budget.isUpload) this.#checkUploadLater();
-    return stream;
   }
 
   #received(response: Response): void {

@@ -3,7 +3,7 @@
  *
  * - A proxy counts all requests of a stream as one body, and nginx resets the stream after 1 MiB by default. Retries alone do not help: a
  *   producer with 5 MiB in flight would lose every response, on every stream.
- * - A stream that sends much becomes an upload, which needs another connection. It returns when it sends little again.
+ * - A stream that sends much becomes an upload, which needs another connection.
  */
 import { limitedStreamBytesMax, limitedStreamsMax, sharedInFlightBytesMax, uploadRetryBytes } from '../limits.ts';
 
@@ -25,11 +25,9 @@ export class StreamBudget {
   #acknowledgedBytes = 0;
   /** The number of streams that are still limited, including the current one. */
   #limitedStreams: number;
-  /** possible → due → current → possible. While it is due, the stream drains. */
+  /** possible → due → current. While it is due, the stream drains. */
   #upload: 'never' | 'possible' | 'due' | 'current';
   #bytesUntilUpload = 0;
-  /** Whether the shared connection would have been too small since the last call of `endsUpload`. */
-  #wasBusy = false;
 
   constructor(options: Omit<StreamBudgetOptions<unknown>, 'bytesOf'> | undefined) {
     this.#limitedStreams = options?.applies === 'always' ? Infinity : 0;
@@ -42,18 +40,9 @@ export class StreamBudget {
 
   /** Call it for each new request, before `fits`. */
   offered(bytes: number): void {
-    const isBusy = this.#sentBytes - this.#acknowledgedBytes + bytes > sharedInFlightBytesMax;
-    this.#wasBusy ||= isBusy;
     if (this.#bytesUntilUpload > 0) this.#bytesUntilUpload -= bytes;
-    else if (this.#upload === 'possible' && isBusy) this.#upload = 'due';
-  }
-
-  /** Call it at intervals during an upload. If it returns true, no request waits, and the next stream is on the shared connection. */
-  endsUpload(): boolean {
-    const isNeeded = this.#wasBusy || this.#acknowledgedBytes < this.#sentBytes;
-    this.#wasBusy = false;
-    if (!isNeeded) this.#upload = 'possible';
-    return !isNeeded;
+    else if (this.#upload === 'possible' && this.#sentBytes - this.#acknowledgedBytes + bytes > sharedInFlightBytesMax)
+      this.#upload = 'due';
   }
 
   /** The first request after `startNext` always fits. */

@@ -5,7 +5,7 @@ import { logService, type ProduceRequest, type ProduceResponse } from '@ottla/rp
 import { beforeEach, describe, expect, it } from 'vitest';
 import { Channels } from '../../src/connection/channels.ts';
 import { RequestStream } from '../../src/index.ts';
-import { limitedStreamsMax, sharedInFlightBytesMax, uploadCheckMs } from '../../src/limits.ts';
+import { limitedStreamsMax, sharedInFlightBytesMax } from '../../src/limits.ts';
 import { resolveClientOptions } from '../../src/options/options.ts';
 import { limits, virtualPlatform } from '../virtual-client.ts';
 
@@ -182,11 +182,11 @@ describe('a request stream with a budget for two requests', () => {
   });
 });
 
-/** Replaces `stream` with one that becomes an upload at the third request in flight. `events` gets its streams and the ids of its requests. */
-function useUploadingStream(): { events: (number | string)[]; respond(id: number): void; fail(reason: string): void } {
+it('becomes an upload when many bytes are in flight, keeps the order of its requests, and returns if no upload works', () => {
   const events: (number | string)[] = [];
   const ignore = (): void => undefined;
   let current: RpcStreamHandler<ProduceResponse> | undefined;
+  const respond = (correlationId: number): void => current?.message({ correlationId, partitions: [] });
   const budget = { bytesOf: () => sharedInFlightBytesMax / 2, applies: 'afterBreak', mayUpload: true } as const;
   stream = new RequestStream<ProduceRequest, ProduceResponse>(
     (handler, { isUpload }) => {
@@ -197,15 +197,6 @@ function useUploadingStream(): { events: (number | string)[]; respond(id: number
     },
     { timers: platform.timers, clientId: 'c', budget },
   );
-  return {
-    events,
-    respond: (correlationId) => current?.message({ correlationId, partitions: [] }),
-    fail: (reason) => current?.failed(new RpcFailure('unavailable', reason)),
-  };
-}
-
-it('becomes an upload when many bytes are in flight, keeps the order of its requests, and returns if no upload works', () => {
-  const { events, respond, fail } = useUploadingStream();
 
   send([], 'a');
   respond(1);
@@ -214,33 +205,11 @@ it('becomes an upload when many bytes are in flight, keeps the order of its requ
   expect(events.splice(0)).toEqual(['shared', 1, 2, 3]);
   respond(3);
   respond(4);
-  fail('reset');
+  current?.failed(new RpcFailure('unavailable', 'reset'));
   send([], 'f');
   expect(events.splice(0)).toEqual(['end', 'upload', 4, 5, 'upload', 6]);
-  fail('refused');
+  current?.failed(new RpcFailure('unavailable', 'refused'));
   for (const name of 'ghi') send([], name);
 
   expect(events).toEqual(['shared', 7, 8, 9]);
-});
-
-it('ends an upload that has sent little for a whole interval, but none that is busy or has a request in flight', async () => {
-  const { events, respond } = useUploadingStream();
-  for (const name of 'abc') send([], name);
-  for (const id of [1, 2, 3]) respond(id);
-  await platform.time.advance(uploadCheckMs);
-  send([], 'd');
-  await platform.time.advance(2 * uploadCheckMs);
-  expect(events.splice(0)).toEqual(['shared', 1, 2, 'end', 'upload', 3, 4]);
-
-  respond(4);
-  await platform.time.advance(uploadCheckMs);
-  for (const name of 'efg') send([], name);
-  for (const id of [5, 6, 7]) respond(id);
-  expect(events.splice(0)).toEqual(['end', 'shared', 5, 6, 'end', 'upload', 7]);
-
-  stream.close();
-  send([], 'h');
-  respond(8);
-  await platform.time.advance(3 * uploadCheckMs);
-  expect(events).toEqual(['upload', 8, 'end']);
 });
