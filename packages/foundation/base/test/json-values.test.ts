@@ -139,6 +139,6 @@ test('any value comes back, wherever its digits lie in the text', async () => {
     fc.property(fc.oneof(leaf, fc.array(leaf, { maxLength: 4 }), fc.record({ a: leaf, bb: leaf })), (value) => {
       expect(readJson(writeJson(value) as string)).toEqual(value);
     }),
-    { seed: 1, numRuns: 3_000 },
+    { numRuns: 3_000 },
   );
 });

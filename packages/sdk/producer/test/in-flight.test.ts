@@ -126,5 +126,5 @@ test('with 32 requests in flight, lost connections and changes of the leader, ea
     expect(leader.logs).toEqual(sent);
     expect(stored.map(({ offset }) => offset)).toEqual(stored.map((_, at) => 1 + Math.floor(at / partitionCount)));
   });
-  await fc.assert(run, { numRuns: 40, seed: 1 });
+  await fc.assert(run, { numRuns: 40 });
 });

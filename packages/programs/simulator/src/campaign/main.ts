@@ -57,13 +57,14 @@ const all = [
   testSubject('workflows', () => 'packages/sdk/queue/test/steps/generated-runs.search.test.ts'),
 ];
 const text = { type: 'string' } as const;
-const { values } = parseArgs({ strict: false, options: { minutes: text, seeds: text, workers: text, only: text } });
+const options = { minutes: text, seeds: text, workers: text, only: text };
+const { values, positionals } = parseArgs({ strict: false, options });
 const defaults = { seeds: Infinity, minutes: 'seeds' in values ? Infinity : 10, workers: availableParallelism() };
 const { only = all.map(({ name }) => name).join(), ...numbers } = { ...defaults, ...values };
-const names = String(only).split(',');
-const subjects = all.filter(({ name }) => names.includes(name));
-const isValid = ([name, value]: [string, unknown]): boolean => name in defaults && Number(value) >= 1;
-if (subjects.length < names.length || !Object.entries(numbers).every(isValid)) {
+const names = new Set(String(only).split(/, */));
+const subjects = all.filter(({ name }) => names.has(name));
+const isValid = ([name, value]: [string, unknown]): boolean => name in defaults && Number(String(value)) >= 1;
+if (subjects.length < names.size || positionals.length > 0 || !Object.entries(numbers).every(isValid)) {
   print(`usage: campaign [--minutes N] [--seeds N] [--workers N] [--only ${all.map(({ name }) => name).join()}]`);
   process.exit('help' in values ? 0 : 2);
 }

@@ -9,7 +9,7 @@ export class SeedProcess {
   #output = '';
   #settle: (violations: readonly Violation[]) => void = () => undefined;
 
-  /** `exitCheck` names the check that has failed if the exit code is not 0. */
+  /** `exitCheck` names the check that has failed if the exit code is not 0. `crash` is for a worker, which must not exit at all. */
   constructor(flags: readonly string[], exitCheck: string, variables: Record<string, string> = {}) {
     const env = { ...process.env, NO_COLOR: '1', ...variables };
     // In a process group of its own, it gets no Ctrl-C, and can be killed with its children.
@@ -22,7 +22,7 @@ export class SeedProcess {
     this.#child.on('close', (code, signal) => {
       SeedProcess.running.delete(this);
       const message = `exited with ${code ?? signal}\n${this.#output}`.trim();
-      this.#settle(code === 0 ? [] : [{ invariant: exitCheck, message }]);
+      this.#settle(code === 0 && exitCheck !== 'crash' ? [] : [{ invariant: exitCheck, message }]);
     });
   }
 

@@ -58,14 +58,25 @@ test('a process that crashes or hangs is a violation', async () => {
 });
 
 test('the command runs a real scenario, and rejects an unknown one', async () => {
-  const run = async (only: string): Promise<readonly [unknown, string]> => {
+  const run = async (only: string, ...more: string[]): Promise<readonly [unknown, string]> => {
     const main = fileURLToPath(new URL('../../dist/campaign/main.js', import.meta.url));
-    const child = spawn(process.execPath, [main, '--only', only, '--seeds', '2', '--workers', '1']);
+    const child = spawn(process.execPath, [main, '--only', only, '--seeds', '2', '--workers', '1', ...more]);
     const [[code], chunks] = await Promise.all([once(child, 'close'), child.stdout.toArray()]);
     return [code, chunks.join('')];
   };
 
   // The seeds are fresh, so their verdict must not decide this test.
   expect((await run('raft'))[1]).toMatch(/raft +2 seeds/);
-  expect(await run('nothing')).toEqual([2, expect.stringContaining('usage: campaign')]);
+  const refusal = [2, expect.stringContaining('usage: campaign')];
+  expect([await run('nothing'), await run('raft', 'node'), await run('raft', '--minutes')]).toEqual([
+    refusal,
+    refusal,
+    refusal,
+  ]);
+});
+
+test('a worker that exits with 0 has not passed its seed', async () => {
+  const worker = new SeedProcess(['--eval', "process.on('message', () => process.exit(0))"], 'crash');
+
+  expect(await worker.result(60_000, { seed: 1 })).toMatchObject([{ invariant: 'crash' }]);
 });
