@@ -2,7 +2,7 @@
 import type { Budget } from '../budget.ts';
 import { isList, isObject, type Json, type JsonObject } from '../json-text.ts';
 import { excerpt, refuse } from '../schema-error.ts';
-import { below, type JsonDraft, type Located } from './types.ts';
+import { below, type JsonDraft, keysOfPointer, type Located } from './types.ts';
 
 /** A subschema with what it inherits from its document. */
 export interface Subschema extends Located {
@@ -76,10 +76,7 @@ export class Documents {
   }
 
   #pointed(document: Subschema, pointer: string): Subschema | undefined {
-    const keys = pointer
-      .split('/')
-      .slice(1)
-      .map((key) => decoded(key).replaceAll('~1', '/').replaceAll('~0', '~'));
+    const keys = keysOfPointer(pointer);
     const walk = (all: readonly string[]): Subschema | undefined =>
       all.reduce<Subschema | undefined>((at, key) => at && this.child(at, key), document);
     // Confluent's registry also finds `#/$defs/A` under `definitions`.
@@ -131,12 +128,3 @@ function idOf({ source, draft }: Subschema): string | undefined {
 
 const idIn = (source: JsonObject, draft: JsonDraft): Json | undefined =>
   source.get('$id') ?? (draft === '4' ? source.get('id') : undefined);
-
-function decoded(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    // A name such as `100%` is often written without encoding.
-    return text;
-  }
-}

@@ -64,14 +64,11 @@ class Builder {
     this.#budget.spend();
     if (typeof source === 'boolean') return { kind: source ? 'any' : 'nothing', path, source };
     if (!isObject(source)) refuse(path, `a schema must be an object, true or false, not ${excerpt(printJson(source))}`);
-    let node = this.#nodes.get(source);
-    if (node === undefined) {
+    return this.#nodes.getOrInsertComputed(source, () => {
       const parts = this.#parts(at, source);
       const all: JsonNode = { kind: 'combined', criterion: 'allOf', parts, path, source };
-      node = parts.length > 1 ? all : (parts[0] ?? { kind: 'any', path, source });
-      this.#nodes.set(source, node);
-    }
-    return node;
+      return parts.length > 1 ? all : (parts[0] ?? { kind: 'any', path, source });
+    });
   }
 
   /** One node for each kind of constraint in the schema. A value must meet all of them. */

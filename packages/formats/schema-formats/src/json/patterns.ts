@@ -1,5 +1,6 @@
 /** Users' regular expressions. Only RE2 runs them, because its time is linear in the text. */
 import { RE2JS } from 're2js';
+import { attempt } from '../attempt.ts';
 import type { Budget } from '../budget.ts';
 import { patternLengthMax } from '../limits.ts';
 
@@ -13,12 +14,7 @@ export class Patterns {
 
   /** Accepts the syntax of JavaScript and of RE2, which is close to Java's. */
   isValid(pattern: string): boolean {
-    try {
-      RegExp(pattern);
-      return true;
-    } catch {
-      return this.#compile(pattern) !== undefined;
-    }
+    return (attempt(() => new RegExp(pattern)) ?? this.#compile(pattern)) !== undefined;
   }
 
   /** A pattern that RE2 cannot run, such as a lookahead, counts as matching. */
@@ -30,12 +26,8 @@ export class Patterns {
 
   #compile(pattern: string): RE2JS | undefined {
     if (this.#compiled.has(pattern) || pattern.length > patternLengthMax) return this.#compiled.get(pattern);
-    let compiled: RE2JS | undefined;
-    try {
-      compiled = RE2JS.compile(RE2JS.translateRegExp(pattern));
-    } catch {
-      // The callers decide what a pattern without a program means.
-    }
+    // The callers decide what a pattern without a program means.
+    const compiled = attempt(() => RE2JS.compile(RE2JS.translateRegExp(pattern)));
     this.#budget.spend(10 * pattern.length + 4 * (compiled?.programSize() ?? 0));
     this.#compiled.set(pattern, compiled);
     return compiled;

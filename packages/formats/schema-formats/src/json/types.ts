@@ -1,4 +1,5 @@
 /** A parsed JSON Schema. */
+import { attempt } from '../attempt.ts';
 import { isObject, type Json } from '../json-text.ts';
 import type { SchemaBase } from '../schema.ts';
 
@@ -91,3 +92,13 @@ export const keywordOf = ({ source }: Located, keyword: string): Json | undefine
 /** Adds a key to a JSON pointer. */
 export const below = (path: string, key: string | number): string =>
   `${path}/${String(key).replaceAll('~', '~0').replaceAll('/', '~1')}`;
+
+/** The keys of a JSON pointer in the fragment of an address. */
+export function keysOfPointer(pointer: string): string[] {
+  // A name such as `100%` is often written without encoding.
+  const decoded = (key: string): string => attempt(() => decodeURIComponent(key)) ?? key;
+  return pointer
+    .split('/')
+    .slice(1)
+    .map((key) => decoded(key).replaceAll('~1', '/').replaceAll('~0', '~'));
+}

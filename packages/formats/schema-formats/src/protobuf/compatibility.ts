@@ -4,6 +4,7 @@ import { Edition, FeatureSet_FieldPresence } from '@bufbuild/protobuf/wkt';
 import { Budget, PairMap } from '../budget.ts';
 import { type Incompatibility, type Reading, rolesOf } from '../schema.ts';
 import { scalarName } from './scalar-types.ts';
+import { localNameOf } from './types.ts';
 
 /** The scalars of one row have the same encoding. */
 const encodings = [
@@ -183,8 +184,3 @@ const encodingOf = (field: DescField): string[] | undefined =>
   rowOf(field.enum === undefined ? scalarName(field.scalar ?? 0) : 'enum');
 const keyEncodingOf = (field: DescField): string[] | undefined =>
   field.fieldKind === 'map' ? rowOf(scalarName(field.mapKey)) : undefined;
-
-/** The name without the package. */
-function localNameOf({ typeName, file }: DescMessage): string {
-  return file.proto.package === '' ? typeName : typeName.slice(file.proto.package.length + 1);
-}

@@ -64,9 +64,8 @@ export function fromDescriptor(file: wkt.FileDescriptorProto, registry?: Registr
     const fields = own.map((field) => fieldOf(field, messages, oneofs));
     const extended = new Map<string, ExtendNode>();
     for (const field of extension) {
-      const node = extended.get(field.extendee) ?? { extendee: typeName(field.extendee), fields: [] };
+      const node = extended.getOrInsertComputed(field.extendee, (name) => ({ extendee: typeName(name), fields: [] }));
       node.fields.push(fieldOf(field, messages, []));
-      extended.set(field.extendee, node);
     }
     return {
       scope: { messages: [...messages.values()], enums: enumType.map(enumOf), extends: [...extended.values()] },

@@ -21,11 +21,8 @@ const readCache = new WeakMap<AvroType, WeakMap<AvroType, Read>>();
 
 /** A mismatch of the types throws only when a value meets it, because it may be in a branch that no record uses. */
 export function readOf(writer: AvroType, reader: AvroType): Read {
-  const ofReader = readCache.get(reader) ?? new WeakMap<AvroType, Read>();
-  readCache.set(reader, ofReader);
-  const read = ofReader.get(writer) ?? resolve(writer, reader);
-  ofReader.set(writer, read);
-  return read;
+  const ofReader = readCache.getOrInsertComputed(reader, () => new WeakMap());
+  return ofReader.getOrInsertComputed(writer, () => resolve(writer, reader));
 }
 
 const promotions: Partial<Record<AvroType['kind'], readonly string[]>> = {

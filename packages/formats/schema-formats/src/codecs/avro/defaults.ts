@@ -12,9 +12,7 @@ export function defaultBytes(field: AvroField): Uint8Array {
     if (!writeDefault(writer, field.type, field.default))
       fail('this field is missing, and its default does not fit its type');
   };
-  const bytes = bytesCache.get(field) ?? new Uint8Array(written(write, undefined, undefined));
-  bytesCache.set(field, bytes);
-  return bytes;
+  return bytesCache.getOrInsertComputed(field, () => new Uint8Array(written(write, undefined, undefined)));
 }
 
 /** False if the JSON is no value of the type. */

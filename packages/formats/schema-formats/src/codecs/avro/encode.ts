@@ -34,9 +34,7 @@ export function encoderOf(root: AvroType): (value: unknown, prefix?: Uint8Array)
 }
 
 function writeOf(type: AvroType): Write {
-  const write = writeCache.get(type) ?? logicalWrite(type) ?? plainWrite(type);
-  writeCache.set(type, write);
-  return write;
+  return writeCache.getOrInsertComputed(type, () => logicalWrite(type) ?? plainWrite(type));
 }
 
 const writeInt: Write = (writer, value) =>

@@ -93,8 +93,7 @@ export function jsonOfValue(type: AvroType, value: unknown): string {
   if (type.kind === 'map') return members(Object.keys(value as Fields).map((key) => [key, type.values]));
   if (type.kind === 'array') return `[${(value as unknown[]).map((item) => jsonOfValue(type.items, item)).join(',')}]`;
   if (type.kind === 'union') {
-    const find = finders.get(type) ?? branchFinder(type);
-    finders.set(type, find);
+    const find = finders.getOrInsertComputed(type, branchFinder);
     const { index, isWrapped } = integerBranch(type, value) ?? find(value);
     const branch = type.branches[index] ?? type;
     const text = jsonOfValue(branch, isWrapped ? Object.values(value as Fields)[0] : value);

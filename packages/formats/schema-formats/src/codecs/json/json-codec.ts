@@ -1,5 +1,6 @@
 /** The codec for JSON text that a JSON Schema describes. */
 import type { RE2JS } from 're2js';
+import { attempt } from '../../attempt.ts';
 import type { JsonSchema } from '../../json/types.ts';
 import { printJson } from '../../json-text.ts';
 import { ByteReader } from '../bytes.ts';
@@ -96,13 +97,4 @@ function patternOf(
     attempt(() => boundedPattern(source)) ??
     (() => fail(`the pattern ${shortened(source)} cannot be checked; simplify it, and use the syntax of JavaScript`))
   );
-}
-
-function attempt<Result>(compile: () => Result): Result | undefined {
-  try {
-    return compile();
-  } catch {
-    // The caller tries another engine, or reports the pattern.
-    return undefined;
-  }
 }

@@ -1,4 +1,5 @@
 /** Parses a regular expression into a tree, for a matcher that counts its steps. `RegExp` still checks the syntax and single characters. */
+import { attempt } from '../../attempt.ts';
 import { patternPropertiesMax } from '../limits.ts';
 
 export type PatternNode =
@@ -39,7 +40,8 @@ const legacyCharacter = new RegExp(String.raw`${classes}|${shortEscapes}|[0-3][0
 /** Reads the pattern with the flag u if it is valid with it. Throws if it is invalid, or has flags inside. */
 export function parsePattern(source: string): PatternTree {
   if (source.split(/\\p\{/i).length > patternPropertiesMax) throw new RangeError('too many Unicode properties');
-  const isUnicode = isValidUnicode(source);
+  // Escapes such as `\_` are valid only without the flag.
+  const isUnicode = attempt(() => new RegExp(source, 'u')) !== undefined;
   if (!isUnicode) RegExp(source);
   const bare = source.replace(new RegExp(String.raw`\\[^]|${classes}`, 'g'), '.');
   const groupCount = bare.match(/\((?!\?)|\(\?<(?![=!])/g)?.length ?? 0;
@@ -100,15 +102,5 @@ export function parsePattern(source: string): PatternTree {
     const character = take(isUnicode ? unicodeCharacter : legacyCharacter)?.[0] ?? '(';
     if (character === '(') throw new SyntaxError('flags inside a pattern are not supported');
     return { kind: 'character', source: character === '\\' ? '\\\\' : character };
-  }
-}
-
-function isValidUnicode(source: string): boolean {
-  try {
-    RegExp(source, 'u');
-    return true;
-  } catch {
-    // Escapes such as `\_` are valid only without the flag.
-    return false;
   }
 }

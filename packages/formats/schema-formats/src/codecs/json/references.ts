@@ -1,5 +1,5 @@
 /** Finds the target of a `$ref` in a schema and the schemas that it references. No address is ever fetched. */
-import type { JsonSchema } from '../../json/types.ts';
+import { type JsonSchema, keysOfPointer } from '../../json/types.ts';
 import { type Fields, fail, isFields } from '../codec.ts';
 import { plainOf } from '../exact-json.ts';
 
@@ -43,13 +43,11 @@ export class References {
     if (fragment !== '' && !fragment.startsWith('/'))
       target = this.#byAddress.get(`${this.#bases.get(target) ?? address}#${fragment}`);
     else
-      for (const token of fragment.split('/').slice(1)) {
-        const key = unescaped(token).replaceAll('~1', '/').replaceAll('~0', '~');
+      for (const key of keysOfPointer(fragment))
         target =
           typeof target === 'object' && target !== null && Object.hasOwn(target, key)
             ? (target as Fields)[key]
             : undefined;
-      }
     return target ?? fail(`the schema has a $ref to ${reference}, which is not among its references`);
   }
 
@@ -76,12 +74,3 @@ export class References {
 
 const addressOf = (name: string, base: string): string =>
   name === '' ? base : URL.canParse(name, base) ? new URL(name, base).href : name;
-
-function unescaped(token: string): string {
-  try {
-    return decodeURIComponent(token);
-  } catch {
-    // A percent sign that is part of the name.
-    return token;
-  }
-}

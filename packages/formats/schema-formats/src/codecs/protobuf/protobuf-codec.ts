@@ -10,14 +10,15 @@ import {
 } from '@bufbuild/protobuf';
 import { reflect } from '@bufbuild/protobuf/reflect';
 import { messageOf } from '@ottla/base';
-import type { ProtobufSchema } from '../../protobuf/types.ts';
+import { attempt } from '../../attempt.ts';
+import { localNameOf, type ProtobufSchema } from '../../protobuf/types.ts';
 import { ByteReader, type Write, written } from '../bytes.ts';
 import { type Codec, fail, shortened } from '../codec.ts';
 import { jsonTree, plainOf } from '../exact-json.ts';
 import { valueDepthMax } from '../limits.ts';
 import { readMessage } from './decode.ts';
 import { writeMessage } from './encode.ts';
-import { attempt, shownJson } from './shown-json.ts';
+import { shownJson } from './shown-json.ts';
 
 export function protobufCodec(
   schema: ProtobufSchema,
@@ -25,7 +26,7 @@ export function protobufCodec(
   reader: ProtobufSchema | undefined,
 ): Codec {
   const message = messageAt(schema, indexes);
-  const target = reader === undefined ? message : messageAt(reader, indexesOf(reader, localName(message)));
+  const target = reader === undefined ? message : messageAt(reader, indexesOf(reader, localNameOf(message)));
   const write: Write = (writer, value) => writeMessage(writer, message, value);
   const decode = (bytes: Uint8Array, start = 0): unknown => readMessage(new ByteReader(bytes, start), target);
   return {
@@ -77,9 +78,6 @@ function messageAt({ file }: ProtobufSchema, indexes: readonly number[]): DescMe
   return message ?? fail(`the schema has no message with the indexes [${indexes.join(', ')}]`);
 }
 
-const localName = ({ typeName, file }: DescMessage): string =>
-  file.proto.package === '' ? typeName : typeName.slice(file.proto.package.length + 1);
-
 /** The indexes of a message, whose name may lack the package. */
 export function indexesOf({ file }: ProtobufSchema, name: string): number[] {
   const all = (messages: readonly DescMessage[]): DescMessage[] =>
@@ -87,7 +85,7 @@ export function indexesOf({ file }: ProtobufSchema, name: string): number[] {
   const messages = all(file.messages);
   const found =
     messages.find((one) => one.typeName === name) ??
-    messages.find((one) => localName(one) === name) ??
+    messages.find((one) => localNameOf(one) === name) ??
     fail(
       `the schema has no message ${name}; it has ${shortened(messages.map(({ typeName }) => typeName).join(', '), 200)}`,
     );

@@ -19,6 +19,7 @@ import {
   reflect,
 } from '@bufbuild/protobuf/reflect';
 import { type Any, hasCustomJsonRepresentation } from '@bufbuild/protobuf/wkt';
+import { attempt } from '../../attempt.ts';
 import { isBytes } from '../codec.ts';
 import { valueDepthMax } from '../limits.ts';
 import { layoutOf } from './layout.ts';
@@ -74,12 +75,3 @@ function extensionJson(extension: DescExtension, message: ReflectMessage, regist
 }
 
 const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');
-
-export function attempt<Result>(convert: () => Result): Result | undefined {
-  try {
-    return convert();
-  } catch {
-    // The caller falls back to another representation.
-    return undefined;
-  }
-}
