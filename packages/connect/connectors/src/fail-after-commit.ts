@@ -2,7 +2,7 @@
  * For sinks that write during `put` and cannot recognise a repeated record. A record that fails the task does so again after
  * each restart, and each attempt would repeat the uncommitted records before it. So the failure waits for one commit.
  */
-import { isRetriable, type SinkRecord, type SinkTask, type TopicPartition } from '@ottla/connect';
+import { isRetriable, partitionKey, type SinkRecord, type SinkTask } from '@ottla/connect';
 
 export interface DirectSink extends Pick<SinkTask, 'put' | 'batchRecordsMax' | 'behindAdvice'> {
   /** The records that the failed `put` has not written, in order. Default: all. */
@@ -15,7 +15,7 @@ export function failAfterCommit(sink: DirectSink): SinkTask {
   const firstUnwritten = new Map<string, number>();
   const hold = (records: readonly SinkRecord[]): void => {
     for (const { origin } of records)
-      if (!firstUnwritten.has(keyOf(origin))) firstUnwritten.set(keyOf(origin), origin.offset);
+      if (!firstUnwritten.has(partitionKey(origin))) firstUnwritten.set(partitionKey(origin), origin.offset);
   };
   return {
     ...(sink.batchRecordsMax === undefined ? {} : { batchRecordsMax: sink.batchRecordsMax }),
@@ -38,11 +38,7 @@ export function failAfterCommit(sink: DirectSink): SinkTask {
     flush: (offsets) => {
       if (failure !== undefined && !hasUncommitted) throw failure.error;
       hasUncommitted = false;
-      return offsets.map((end) => ({ ...end, offset: firstUnwritten.get(keyOf(end)) ?? end.offset }));
+      return offsets.map((end) => ({ ...end, offset: firstUnwritten.get(partitionKey(end)) ?? end.offset }));
     },
   };
-}
-
-function keyOf({ topic, partition }: TopicPartition): string {
-  return `${topic}/${partition}`;
 }

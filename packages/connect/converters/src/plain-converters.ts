@@ -1,8 +1,8 @@
 /** Converters for text, bytes and single numbers. */
-import { type ConverterPlugin, DataError, defineConverter, getField, type Schema } from '@ottla/connect';
+import { type ConverterPlugin, DataError, defineConverter, doubleText, getField, type Schema } from '@ottla/connect';
 import { bufferOf, checkedInteger, isBytes, isStruct, mismatch, narrowed } from './data.ts';
 import { writeData } from './json/write.ts';
-import { doubleText, floatText } from './numbers.ts';
+import { floatText } from './numbers.ts';
 
 const stringSchema: Schema = { type: 'string', optional: true };
 const bytesSchema: Schema = { type: 'bytes', optional: true };

@@ -1,5 +1,6 @@
 /** The internal entry, for the packages of this repository. Users get `public.ts`. */
 export * from './decimal.ts';
+export * from './double-text.ts';
 export * from './errors.ts';
 export { sinkBatchRecordsDefault } from './limits.ts';
 export * from './main.ts';

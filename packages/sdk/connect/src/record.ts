@@ -82,3 +82,8 @@ export function isFormerKey(key: unknown, present: Schema | undefined, stored?: 
     present.fields.some(({ name, schema }) => !parts.has(name) || (schema.type === 'string' && isNoText(name)))
   );
 }
+
+/** A key for maps. Topic names contain no slash. */
+export function partitionKey({ topic, partition }: TopicPartition): string {
+  return `${topic}/${partition}`;
+}

@@ -91,3 +91,17 @@ export function setField(struct: Record<string, unknown>, name: string, value: u
 export function getField(struct: Struct, name: string): unknown {
   return Object.hasOwn(struct, name) ? (struct[name] ?? null) : null;
 }
+
+/** The schema of a field of a struct. Undefined if `schema` is no struct, or has no such field. */
+export function fieldSchemaOf(schema: Schema | undefined, name: string): Schema | undefined {
+  return schema?.type === 'struct' ? schema.fields.find((field) => field.name === name)?.schema : undefined;
+}
+
+/** A struct, or an object without a schema. */
+export function isStruct(value: unknown): value is Struct {
+  return (
+    typeof value === 'object' &&
+    value !== null &&
+    !(Array.isArray(value) || value instanceof Uint8Array || value instanceof Map)
+  );
+}

@@ -50,9 +50,7 @@ export class SinkInput {
   }
 
   assign({ topic, partition }: TopicPartition): void {
-    const input = this.#topics.get(topic) ?? new TopicInput();
-    this.#topics.set(topic, input);
-    input.merge.assign(partition);
+    this.#topics.getOrInsertComputed(topic, () => new TopicInput()).merge.assign(partition);
     this.#appliedShare = undefined;
   }
 

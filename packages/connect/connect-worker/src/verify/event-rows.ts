@@ -1,5 +1,12 @@
 /** The row in a source's record, which may be a change event or the row itself. */
-import { type ComparedRow, logicalNames, type Schema, type SchemaAndValue, type Struct } from '@ottla/connect';
+import {
+  type ComparedRow,
+  fieldSchemaOf,
+  logicalNames,
+  type Schema,
+  type SchemaAndValue,
+  type Struct,
+} from '@ottla/connect';
 
 /** An update in PostgreSQL may omit a large value that it did not change. The event then has Debezium's mark in that column. */
 const mark = '__debezium_unavailable_value';
@@ -32,7 +39,7 @@ export function rowOfEvent(
   if (row === null || row === undefined || (isStruct(row) && row['__deleted'] === 'true'))
     return { name, key: shown, values: null };
   // The transform unwrap adds fields with this prefix, which describe the event.
-  const all = entriesOf(event === undefined ? schema : fieldOf(schema, 'after'), row).filter(
+  const all = entriesOf(event === undefined ? schema : fieldSchemaOf(schema, 'after'), row).filter(
     ([column]) => event !== undefined || !column.startsWith('__'),
   );
   const values = all.filter(([, text]) => !unchangedMarks.includes(text));
@@ -63,10 +70,6 @@ function textOf(schema: Schema | undefined, value: unknown): string | null {
 /** The infinite timestamps are near 2^63 in both units. */
 function microsecondsOf(milliseconds: bigint): string {
   return String(Math.abs(Number(milliseconds)) > 2 ** 62 ? milliseconds : milliseconds * 1_000n);
-}
-
-function fieldOf(schema: Schema | undefined, name: string): Schema | undefined {
-  return schema?.type === 'struct' ? schema.fields.find((field) => field.name === name)?.schema : undefined;
 }
 
 function isStruct(value: unknown): value is Struct {

@@ -2,6 +2,7 @@
  * Prints BSON as the Extended JSON of Debezium's events: strict for documents, relaxed for keys. It reads the bytes, because an object of
  * JavaScript would reorder names such as "2" and "1", and would not tell `1.0` from `1`.
  */
+import { doubleText } from '@ottla/connect';
 import type { Driver } from './client.ts';
 
 export class BsonText {
@@ -50,7 +51,7 @@ export class BsonText {
     const bytes = this.#bytes;
     switch (type) {
       case 0x01:
-        return doubleText(bytes.readDoubleLE(this.#take(8)));
+        return doubleJson(bytes.readDoubleLE(this.#take(8)));
       case 0x02:
         return this.#string();
       case 0x03:
@@ -163,11 +164,6 @@ function quoted(text: string): string {
 }
 
 /** As in Java, but `NaN` and `Infinity` are valid JSON. */
-function doubleText(value: number): string {
-  const size = Math.abs(value);
-  if (!Number.isFinite(value)) return `{"$numberDouble": "${value}"}`;
-  if (size === 0) return Object.is(value, -0) ? '-0.0' : '0.0';
-  if (size >= 1e-3 && size < 1e7) return Number.isInteger(value) ? `${value}.0` : String(value);
-  const shortest = value.toExponential();
-  return (shortest.includes('.') ? shortest : value.toExponential(1)).replace(/e\+?/, 'E');
+function doubleJson(value: number): string {
+  return Number.isFinite(value) ? doubleText(value) : `{"$numberDouble": "${value}"}`;
 }

@@ -1,6 +1,13 @@
 /** Turns a record into a write of one document. A key never becomes a query. */
 
-import { type ConnectRecord, DataError, type Schema, type SinkRecord, type Struct } from '@ottla/connect';
+import {
+  type ConnectRecord,
+  DataError,
+  fieldSchemaOf,
+  type Schema,
+  type SinkRecord,
+  type Struct,
+} from '@ottla/connect';
 import type { AnyBulkWriteOperation, Document } from 'mongodb';
 import { uuidOf } from '../main.ts';
 import { bsonOfData, bsonOfText, type Fields } from './bson-values.ts';
@@ -69,11 +76,7 @@ export class Writes {
       throw new DataError('a truncation is not applied; empty the collection yourself, and skip the event');
     const id = isOfMongo ? this.#mongoId(record) : this.#keyId(record);
     if (after !== null) {
-      const schema =
-        record.valueSchema?.type === 'struct'
-          ? record.valueSchema.fields.find(({ name }) => name === 'after')?.schema
-          : undefined;
-      const document = this.#documentOf(schema, after);
+      const document = this.#documentOf(fieldSchemaOf(record.valueSchema, 'after'), after);
       if (isOfMongo) return [this.#write(record, document.has('_id') ? document.get('_id') : id, document)];
       return [this.#upsert(record, id ?? coordinatesOf(record), document)];
     }

@@ -3,6 +3,7 @@ import type { TopicLife } from '@ottla/base';
 import {
   DataError,
   type PartitionOffset,
+  partitionKey,
   type SinkContext,
   type SinkRecord,
   type SinkTask,
@@ -55,13 +56,14 @@ export class S3SinkTask implements SinkTask {
   async flush(offsets: readonly PartitionOffset[], closing: boolean): Promise<PartitionOffset[]> {
     await this.#write(closing ? new Set(this.#writers.values()) : this.#writersToFlushForBudget());
     return offsets.map((end) => {
-      const waiting = this.#writers.get(keyOf(end))?.chunks.find(({ entries }) => entries.length > 0)?.entries[0];
+      const waiting = this.#writers.get(partitionKey(end))?.chunks.find(({ entries }) => entries.length > 0)
+        ?.entries[0];
       return { ...end, offset: waiting?.offset ?? end.offset };
     });
   }
 
   close(partitions: readonly TopicPartition[]): void {
-    for (const partition of partitions) this.#writers.delete(keyOf(partition));
+    for (const partition of partitions) this.#writers.delete(partitionKey(partition));
   }
 
   stop(): void {
@@ -69,10 +71,10 @@ export class S3SinkTask implements SinkTask {
   }
 
   #writerOf(partition: TopicPartition): PartitionWriter {
-    let writer = this.#writers.get(keyOf(partition));
+    let writer = this.#writers.get(partitionKey(partition));
     if (writer === undefined) {
       writer = new PartitionWriter(this.#store, partition, this.#incarnations.get(partition.topic));
-      this.#writers.set(keyOf(partition), writer);
+      this.#writers.set(partitionKey(partition), writer);
     }
     return writer;
   }
@@ -148,8 +150,4 @@ export class S3SinkTask implements SinkTask {
     await Promise.all(Array.from({ length: s3UploadsMax }, upload));
     if (errors.length > 0) throw errors[0];
   }
-}
-
-function keyOf({ topic, partition }: TopicPartition): string {
-  return `${topic}/${partition}`;
 }

@@ -1,5 +1,5 @@
 /** Turns a record into one action of a bulk request. */
-import { DataError, type Schema, type SinkRecord, type Struct } from '@ottla/connect';
+import { DataError, fieldSchemaOf, isStruct, type Schema, type SinkRecord, type Struct } from '@ottla/connect';
 import { parseDocument, typedDocument } from '@ottla/converters';
 import { searchIdBytesMax, searchTopicsMax } from '../limits.ts';
 import { bytesOf, parseJson } from '../value-text.ts';
@@ -146,14 +146,6 @@ function textOf({ schema, value }: Typed): string {
   return json.startsWith('"') ? json.slice(1, -1) : json;
 }
 
-function isStruct(value: unknown): value is Struct {
-  return (
-    typeof value === 'object' &&
-    value !== null &&
-    !(Array.isArray(value) || value instanceof Uint8Array || value instanceof Map)
-  );
-}
-
 function hasPlaceholder(row: Struct): boolean {
   for (const name in row) if (isPlaceholder(row[name])) return true;
   return false;
@@ -164,10 +156,6 @@ function isPlaceholder(value: unknown): boolean {
   if (typeof value !== 'object') return false;
   if (Array.isArray(value)) return value.length === 1 && isPlaceholder(value[0]);
   return value instanceof Uint8Array && placeholderBytes.equals(value);
-}
-
-function fieldSchemaOf(schema: Schema | undefined, name: string): Schema | undefined {
-  return schema?.type === 'struct' ? schema.fields.find((field) => field.name === name)?.schema : undefined;
 }
 
 function without(row: Struct, isDropped: (name: string, value: unknown) => boolean): Struct {

@@ -1,7 +1,15 @@
 /** Writes values as Kafka's `JsonConverter` does, byte for byte. A schema is compiled once into nested functions. */
-import { decimalToBytes, type Field, getField, type MapSchema, type Schema, type Struct } from '@ottla/connect';
+import {
+  decimalToBytes,
+  doubleText,
+  type Field,
+  getField,
+  type MapSchema,
+  type Schema,
+  type Struct,
+} from '@ottla/connect';
 import { bufferOf, checkedInteger, ExactNumber, inField, isBytes, isStruct, mismatch, scaleOf } from '../data.ts';
-import { decimalText, doubleText, floatText, plainDecimal } from '../numbers.ts';
+import { decimalText, floatText, plainDecimal } from '../numbers.ts';
 
 export interface JsonOptions {
   /** Decimals are numbers, not Base64. */

@@ -2,6 +2,7 @@
 import { printable } from '@ottla/base';
 import {
   DataError,
+  doubleText,
   getField,
   logicalNames,
   type Schema,
@@ -21,7 +22,7 @@ import {
   narrowed,
   scaleOf,
 } from '../data.ts';
-import { decimalText, doubleText, floatText, plainDecimal } from '../numbers.ts';
+import { decimalText, floatText, plainDecimal } from '../numbers.ts';
 import { dayMs, timeOfLogical } from './date-format.ts';
 import { definePartTransform, fieldsOf, pairsOf, rejectNested, structOf, withFields } from './part.ts';
 

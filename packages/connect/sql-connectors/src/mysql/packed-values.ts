@@ -1,4 +1,5 @@
 /** Decodes the decimals and times of MySQL's binlog, in rows and inside JSON. Each becomes the text that a query would return. */
+import { pad } from '../values/times.ts';
 import type { Cursor } from './cursor.ts';
 
 /** The bytes for 0 to 9 decimal digits. */
@@ -62,8 +63,4 @@ export function readTime(cursor: Cursor, decimals: number): string {
 export function timestampOf(seconds: number, fraction: string): string {
   if (seconds === 0 && !/[1-9]/.test(fraction)) return '0000-00-00 00:00:00';
   return new Date(seconds * 1_000).toISOString().slice(0, 19).replace('T', ' ') + fraction;
-}
-
-export function pad(value: number, length: number): string {
-  return String(value).padStart(length, '0');
 }

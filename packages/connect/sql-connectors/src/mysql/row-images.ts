@@ -1,6 +1,7 @@
 /** The rows of an event of the binary log, with the values that a query returns. */
 import type { Raw } from '../database.ts';
 import { inflate } from '../main.ts';
+import { pad } from '../values/times.ts';
 import { textOfJson } from './binary-json.ts';
 import { Cursor } from './cursor.ts';
 import * as packed from './packed-values.ts';
@@ -102,7 +103,6 @@ function choiceForm({ code, size }: LoggedColumn, labels: readonly string[]): [s
 }
 
 function timeForm({ code, size }: LoggedColumn): [string, Read] | undefined {
-  const { pad } = packed;
   const fraction = (cursor: Cursor): string => packed.fractionOf(cursor.bigEndian(packed.fractionBytes(size)), size);
   const dateOf = (bits: number): string => `${pad(bits >> 9, 4)}-${pad((bits >> 5) & 15, 2)}-${pad(bits & 31, 2)}`;
   const clockOf = (digits: number): string =>

@@ -6,6 +6,7 @@ import {
   type EarlierOffset,
   type OffsetScope,
   type PartitionOffset,
+  partitionKey,
   type TopicPartition,
 } from '@ottla/connect';
 import { columnsNamed, fullName, quoteTable, type Raw, type TableName } from '../database.ts';
@@ -74,7 +75,7 @@ export class Offsets {
       );
     }
     const stored = await this.#lock(partitions);
-    for (const one of stored) this.#expected.set(keyOf(one), one.offset);
+    for (const one of stored) this.#expected.set(partitionKey(one), one.offset);
     return stored.filter(({ offset }) => offset !== noOffset);
   }
 
@@ -82,7 +83,7 @@ export class Offsets {
   async earlier(partitions: readonly TopicPartition[]): Promise<EarlierOffset[]> {
     if (partitions.length === 0) return [];
     const { database } = this.#writer;
-    const wanted = new Set(partitions.map(keyOf));
+    const wanted = new Set(partitions.map(partitionKey));
     const query = `select topic, topic_partition, next_offset, topic_id from ${this.#target.table} where reader = ${database.parameter(0)} and next_offset > 0`;
     return (await database.query(query, [this.#scope.reader]))
       .map(([topic, partition, offset, lifeId]) => ({
@@ -91,7 +92,7 @@ export class Offsets {
         offset: Number(offset),
         lifeId: String(lifeId),
       }))
-      .filter((one) => wanted.has(keyOf(one)));
+      .filter((one) => wanted.has(partitionKey(one)));
   }
 
   /** The topics of which any task of this sink has written records. */
@@ -110,13 +111,13 @@ export class Offsets {
 
   async commit(offsets: readonly PartitionOffset[]): Promise<void> {
     await this.#writer.end('commit');
-    for (const one of offsets) this.#expected.set(keyOf(one), one.offset);
+    for (const one of offsets) this.#expected.set(partitionKey(one), one.offset);
   }
 
   /** Throws if another task has written one of the partitions. */
   async checkOwner(offsets: readonly TopicPartition[]): Promise<void> {
-    const stored = new Map((await this.#lock(offsets)).map((one) => [keyOf(one), one.offset]));
-    const taken = offsets.find((one) => stored.get(keyOf(one)) !== this.#expected.get(keyOf(one)));
+    const stored = new Map((await this.#lock(offsets)).map((one) => [partitionKey(one), one.offset]));
+    const taken = offsets.find((one) => stored.get(partitionKey(one)) !== this.#expected.get(partitionKey(one)));
     if (taken !== undefined)
       throw new TakenOverError(
         `Another task has written partition ${taken.partition} of ${taken.topic}. This one continues behind it.`,
@@ -180,10 +181,6 @@ export class Offsets {
   #rowOf({ topic, partition, offset }: PartitionOffset): Raw[] {
     return [this.#scope.reader, this.#topicIds.get(topic) ?? '', String(partition), topic, String(offset)];
   }
-}
-
-function keyOf({ topic, partition }: TopicPartition): string {
-  return `${topic}/${partition}`;
 }
 
 function chunksOf<Item>(items: readonly Item[]): Item[][] {

@@ -124,9 +124,7 @@ export class Plans {
     const plan = this.#planOf(table, key, others, isEvent && !hidesTypes && record.value !== null);
     if (isEvent && !hidesTypes && shape.schema !== undefined) this.#warnOfLostFields(plan, record);
     if (++this.#count % cachedShapesMax === 0) this.clear();
-    const bySchema = this.#plans.get(shape.table) ?? new Map<unknown, Map<unknown, Plan>>();
-    const byKey = bySchema.get(shape.schema) ?? new Map<unknown, Plan>();
-    this.#plans.set(shape.table, bySchema.set(shape.schema, byKey.set(shape.keySchema, plan)));
+    this.#plans.getOrInsert(shape.table, new Map()).getOrInsert(shape.schema, new Map()).set(shape.keySchema, plan);
     return plan;
   }
 

@@ -3,10 +3,17 @@
  * stays, with its indexes and grants. Its rows are kept in another table.
  */
 import { messageOf } from '@ottla/base';
-import { ConnectConfigError, DataError, getField, type Rebuild, type Schema, type SinkRecord } from '@ottla/connect';
+import {
+  ConnectConfigError,
+  DataError,
+  getField,
+  isStruct,
+  type Rebuild,
+  type Schema,
+  type SinkRecord,
+} from '@ottla/connect';
 import { type CatalogTable, type Column, fullName, quoteTable, type TableName } from '../database.ts';
 import type { SinkConfig } from '../settings.ts';
-import { isStruct } from '../values/structs.ts';
 import { itemOf, kindOf } from './kinds.ts';
 import type { Offsets } from './offsets.ts';
 import { contentOf } from './shapes.ts';

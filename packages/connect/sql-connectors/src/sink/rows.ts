@@ -5,6 +5,7 @@ import {
   ConnectConfigError,
   DataError,
   getField,
+  isStruct,
   type SinkRecord,
   type Struct,
   type StructSchema,
@@ -13,7 +14,6 @@ import { quoteTable, type Raw } from '../database.ts';
 import { cachedShapesMax } from '../limits.ts';
 import type { SinkConfig } from '../settings.ts';
 import { unavailable } from '../values/column-types.ts';
-import { isStruct } from '../values/structs.ts';
 import { NarrowColumn } from './encoders.ts';
 import { type Plan, type PlanningTask, Plans, type Shape } from './plans.ts';
 import { type Content, contentOf, formerKeyOf, schemaOf, singleKeySchema } from './shapes.ts';

@@ -1,8 +1,17 @@
 /** Finds the key and the row in a record, with or without schemas and with or without Debezium's envelope. */
 
-import { DataError, type Field, type Schema, type SinkRecord, type Struct, type StructSchema } from '@ottla/connect';
+import {
+  DataError,
+  type Field,
+  fieldSchemaOf,
+  isStruct,
+  type Schema,
+  type SinkRecord,
+  type Struct,
+  type StructSchema,
+} from '@ottla/connect';
 import { cachedShapesMax, recentShapesMax } from '../limits.ts';
-import { formerKeyHeader, isStruct } from '../values/structs.ts';
+import { formerKeyHeader } from '../values/structs.ts';
 import { numberSchema } from './kinds.ts';
 
 /** Stands for a null without a schema. It says nothing about the type of a new column. */
@@ -42,9 +51,7 @@ export function contentOf({ value, valueSchema }: SinkRecord): Content {
   const part = op === 'd' ? 'before' : 'after';
   const row = value[part];
   if (!isStruct(row)) return { op, row: null, schema: undefined, source };
-  const declared =
-    valueSchema?.type === 'struct' ? valueSchema.fields.find(({ name }) => name === part)?.schema : undefined;
-  return { op, row, schema: schemaOf(row, declared), source };
+  return { op, row, schema: schemaOf(row, fieldSchemaOf(valueSchema, part)), source };
 }
 
 /** The value of `formerKeyHeader`, if the record has it. */

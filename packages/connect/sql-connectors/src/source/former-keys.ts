@@ -1,7 +1,6 @@
 /** Maps the keys of old records to their present form, after a migration has changed the primary key of a table or its type. */
-import { type ConnectRecord, getField, type Schema, type Struct } from '@ottla/connect';
+import { type ConnectRecord, getField, isStruct, type Schema, type Struct } from '@ottla/connect';
 import type { Column } from '../database.ts';
-import { isStruct } from '../values/structs.ts';
 
 /** The key that the row of an old record has now. Undefined if the record lacks a column of it, as it does for a new column. */
 export function presentKeyOf(

@@ -7,6 +7,7 @@ import {
   type ConnectRecord,
   DataError,
   getField,
+  isStruct,
   logicalNames,
   type PublishedRecord,
   type Schema,
@@ -24,7 +25,7 @@ import {
   type Table,
 } from '../database.ts';
 import { otherSourcesMax, sweptKeysMax, vanishedKeysMax } from '../limits.ts';
-import { comparableOf, isStruct } from '../values/structs.ts';
+import { comparableOf } from '../values/structs.ts';
 import type { ChangeLog } from './change-log.ts';
 import type { Events } from './events.ts';
 import { inPresentUnits, presentKeyOf } from './former-keys.ts';

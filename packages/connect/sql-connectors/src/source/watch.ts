@@ -221,9 +221,7 @@ export class Watch {
 
   #entryOf({ schema, name }: TableName): Entry {
     const table = { schema, name };
-    const entry = this.#tables.get(nameKeyOf(table)) ?? { table, offset: {} };
-    this.#tables.set(nameKeyOf(table), entry);
-    return entry;
+    return this.#tables.getOrInsert(nameKeyOf(table), { table, offset: {} });
   }
 
   /** Undefined removes a field. Returns whether anything has changed. */

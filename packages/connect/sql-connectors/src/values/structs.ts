@@ -1,14 +1,4 @@
 /** The values of records, as sources and sinks both read them. */
-import type { Struct } from '@ottla/connect';
-
-export function isStruct(value: unknown): value is Struct {
-  return (
-    typeof value === 'object' &&
-    value !== null &&
-    !Array.isArray(value) &&
-    !(value instanceof Uint8Array || value instanceof Map)
-  );
-}
 
 /** A text that is equal for equal values, whether an integer is a number or a bigint, and whatever holds the bytes. */
 export function comparableOf(value: unknown): string | null {

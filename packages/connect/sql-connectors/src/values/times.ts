@@ -113,6 +113,7 @@ function two(value: number): string {
   return value < 10 ? `0${value}` : `${value}`;
 }
 
-function pad(value: number, length: number): string {
+/** With leading zeros. */
+export function pad(value: number, length: number): string {
   return String(value).padStart(length, '0');
 }
