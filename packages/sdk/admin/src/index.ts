@@ -31,36 +31,10 @@ export * from './moves/move-types.ts';
 export type * from './moves/replica-moves.ts';
 export type { History } from './nodes/history.ts';
 export type * from './nodes/node-admin.ts';
-export {
-  type OffsetReset,
-  type OffsetResetPlan,
-  type ResetOffset,
-  type ResetTopic,
-} from './offset-reset.ts';
+export type * from './offset-reset.ts';
 export type { QueueDeletion } from './queues/delete-queue.ts';
 export { drainedStatesOf, type JobAdmin } from './queues/job-admin.ts';
-export {
-  type CancelJobOptions,
-  type DrainableJobState,
-  type DrainOptions,
-  drainableJobStates,
-  type JobDescription,
-  type JobEvent,
-  type JobEventPage,
-  type JobFailure,
-  type JobPage,
-  type JobState,
-  type JobStatus,
-  jobWaitReasons,
-  type ListableJobState,
-  type ListedJobState,
-  type ListJobsOptions,
-  listableJobStates,
-  listedJobStates,
-  type RunCheckpoint,
-  type RunWait,
-  runCheckpointKey,
-} from './queues/job-types.ts';
+export * from './queues/job-types.ts';
 export type * from './queues/queue-admin.ts';
 export type * from './queues/schedule-admin.ts';
 export type * from './security/acl-admin.ts';
@@ -70,12 +44,7 @@ export type * from './security/user-admin.ts';
 export type * from './standby/standby-admin.ts';
 export type * from './standby/standby-types.ts';
 export type * from './storage/storage-admin.ts';
-export type {
-  RestoreSafeguards,
-  RestoreTopicOptions,
-  RestoreTopicResult,
-  TopicRestore,
-} from './storage/topic-restore.ts';
+export type * from './storage/topic-restore.ts';
 export type * from './transactions/transaction-admin.ts';
 export * from './transactions/transaction-types.ts';
 export * from './types.ts';

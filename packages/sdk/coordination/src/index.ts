@@ -30,15 +30,7 @@ export {
   type TransactionResult,
   unchanged,
 } from './keys/transaction.ts';
-export type {
-  CandidateInfo,
-  ClusterNode,
-  ElectionInfo,
-  ElectionListOptions,
-  KnownAge,
-  SessionInfo,
-  SessionListOptions,
-} from './listing/listing.ts';
+export type * from './listing/listing.ts';
 export type * from './options.ts';
 export { type CampaignOptions, type LockOptions, Session } from './session.ts';
 export type { Leader, WatchEvent, WatchOptions } from './watching/watch.ts';

@@ -42,39 +42,14 @@ export type { AddedJob } from './adding/added-job.ts';
 export type { QueueEvent, QueueListener } from './events/event-feed.ts';
 export type { BatchHandler, BatchJob, Job, JobHandler, Priority } from './job.ts';
 export type { KeepLimit, KeepOptions, TopicRetention } from './options/keep.ts';
-export type {
-  AddManyOptions,
-  AddOptions,
-  CommonJobOptions,
-  JobOptions,
-  NewJob,
-  QueueOptions,
-  RateLimit,
-  ScheduleTimes,
-  WorkOptions,
-} from './options/options.ts';
+export type * from './options/options.ts';
 export type { StepOptions } from './options/step-settings.ts';
 export { Queue } from './queue.ts';
 export type { JobInfo, QueueTopic } from './records/job-codec.ts';
 export type { RequeuedJob } from './requeue.ts';
 export { groupConfigsOf } from './setup/group-configs.ts';
 export { journalTopicConfigs } from './setup/journal-topic.ts';
-export type {
-  CancelRunOptions,
-  ChildrenOptions,
-  CleanUpOptions,
-  JsonOf,
-  Signal,
-  SignalOptions,
-  StepContext,
-  StepHandler,
-  StepInfo,
-  StepJob,
-  StepJobInfo,
-  StepQueueOptions,
-  StepWorkOptions,
-  WaitForOptions,
-} from './step-job.ts';
+export type * from './step-job.ts';
 export { loadSteps, StepQueue } from './step-queue.ts';
 export type { StepClients } from './steps/tools.ts';
 export type { StopReason, UntilEmptyOptions } from './worker/until-empty.ts';
