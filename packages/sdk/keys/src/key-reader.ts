@@ -1,6 +1,6 @@
 /** Reads pages of a key, and finds its partition. */
 
-import type { TopicLife } from '@ottla/base';
+import { setNewest, type TopicLife } from '@ottla/base';
 import {
   type Duration,
   errorOfItem,
@@ -111,8 +111,7 @@ export class KeyReader {
     this.#located.delete(name);
     if (found.length > 1) throw new SplitKeyError(aboutKey(this.link.name, key), found);
     const partition = found[0] ?? partitionOfKey(key, pages.length);
-    if (found.length === 1) this.#located.set(name, partition);
-    if (this.#located.size > locatedKeysMax) this.#located.delete(this.#located.keys().next().value as string);
+    if (found.length === 1) setNewest(this.#located, name, partition, locatedKeysMax);
     return { partition, last: pages[partition] };
   }
 

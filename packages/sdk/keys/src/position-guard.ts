@@ -4,7 +4,7 @@
  * has returned it in the present life.
  */
 
-import { isValidPosition, type Logger, sharedEndOffset, type TopicLife } from '@ottla/base';
+import { isValidPosition, type Logger, setNewest, sharedEndOffset, type TopicLife } from '@ottla/base';
 import { StalePositionError } from '@ottla/client-core';
 import { aboutKey, nameOfKey } from './encoding.ts';
 import { confirmedKeysMax } from './limits.ts';
@@ -37,9 +37,7 @@ export class PositionGuard {
     if (this.#earlierUseOf(life, given) === 'none') return;
     const name = nameOf(life, given);
     const highest = Math.max(given.position, this.#confirmed.get(name) ?? 0);
-    this.#confirmed.delete(name);
-    this.#confirmed.set(name, highest);
-    if (this.#confirmed.size > confirmedKeysMax) this.#confirmed.delete(this.#confirmed.keys().next().value as string);
+    setNewest(this.#confirmed, name, highest, confirmedKeysMax);
   }
 
   /** Throws a `StalePositionError` if the position belongs, or may belong, to an earlier life. */

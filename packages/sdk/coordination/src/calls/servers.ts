@@ -16,10 +16,6 @@ export class Servers {
     this.#all = this.#ordered(connection.settings.bootstrapServers);
   }
 
-  get count(): number {
-    return this.#all.length;
-  }
-
   /** All nodes, beginning with this one. Without an argument: with the client's first one. */
   from(server?: ServerAddress): readonly ServerAddress[] {
     const at = server === undefined ? 0 : Math.max(0, this.#indexOf(server));
