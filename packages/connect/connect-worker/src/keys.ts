@@ -1,5 +1,5 @@
 /** The keys of Connect in the coordination service. `cluster/store.ts` lists the folders. */
-import { OttlaClientError } from '@ottla/client-core';
+import { isUnauthorized } from '@ottla/client-core';
 import type { Coordination, Key } from '@ottla/coordination';
 
 export function keyPathOf(group: string, folder: string, name: string, part?: string | number): string {
@@ -16,10 +16,6 @@ export async function keysBelow(coordination: Coordination, prefix: string): Pro
     if (!isUnauthorized(error)) throw error;
   }
   return keys;
-}
-
-export function isUnauthorized(error: unknown): boolean {
-  return error instanceof OttlaClientError && error.kafkaError?.endsWith('AUTHORIZATION_FAILED') === true;
 }
 
 /** Deletes the keys below a prefix: those whose paths go on with these `names`, or all. */

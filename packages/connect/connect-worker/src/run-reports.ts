@@ -1,8 +1,9 @@
 /** Shows the failures and warnings of `ottla connect run` to `ottla doctor`. A run without any opens no session and writes no key. */
 import { messageOf } from '@ottla/base';
+import { isUnauthorized } from '@ottla/client-core';
 import { createPluginContext } from '@ottla/connect';
 import type { Session } from '@ottla/coordination';
-import { isUnauthorized, keyPathOf } from './keys.ts';
+import { keyPathOf } from './keys.ts';
 import { requestPollMs } from './limits.ts';
 import type { Runtime } from './runtime.ts';
 import type { Supervisor } from './tasks/supervisor.ts';

@@ -1,5 +1,5 @@
 /** Runs and checks the connectors of files, in this process alone. Their positions are those that workers of the group use. */
-import { OttlaClientError } from '@ottla/client-core';
+import { kafkaErrorOf } from '@ottla/client-core';
 import { ConnectConfigError, type Finding, type RawConfig } from '@ottla/connect';
 import { type Pipeline, pipelineOf, planPipeline } from './config/pipeline.ts';
 import { reportRun } from './run-reports.ts';
@@ -99,7 +99,7 @@ export async function prepare(
 
 /** Whether a failure ends the run. Fencing does, because a fenced task would fence its successor if it started again. */
 export function isFatal(error: unknown): boolean {
-  const isRefused = error instanceof OttlaClientError && /AUTH\w+_FAILED$|TOO_LARGE$/.test(error.kafkaError ?? '');
+  const isRefused = /AUTH\w+_FAILED$|TOO_LARGE$/.test(kafkaErrorOf(error) ?? '');
   return isRefused || ['CONNECT_CONFIG', 'CONNECT_DATA', 'producerFenced'].includes(codeOf(error));
 }
 

@@ -13,17 +13,6 @@ export function isRetriable(error: unknown): boolean {
   return error instanceof OttlaClientError && error.retriable;
 }
 
-/** The name of the error with which a broker has refused a request. */
-export function kafkaErrorOf(error: unknown): string | undefined {
-  return error instanceof OttlaClientError ? error.kafkaError : undefined;
-}
-
-/** For `catch`: throws all errors but that of a topic that does not exist. */
-export function unlessTopicDeleted(error: unknown): undefined {
-  if (kafkaErrorOf(error) !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error;
-  return undefined;
-}
-
 /**
  * Whether the node has refused every item of a request because it cannot reach the metadata leader. Then nothing has changed, and another
  * node may succeed.

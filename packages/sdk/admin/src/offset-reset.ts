@@ -4,11 +4,11 @@ import {
   InvalidOptionError,
   integerArgument,
   listArgument,
+  noneIfGroupMissing,
   OffsetResetError,
   objectArgument,
   partitionsArgument,
 } from '@ottla/client-core';
-import { kafkaErrorOf } from './error-kinds.ts';
 import type { GroupDescription, NewGroupOffset } from './groups/group-types.ts';
 import type { QueueAdmin } from './queues/queue-admin.ts';
 import type { OffsetAnswer, OffsetQuestion, TopicDescription, TopicPartition } from './types.ts';
@@ -81,10 +81,7 @@ export async function planOffsetReset(
     'offsets' in reset
       ? reset.offsets.map(({ topic, partition }) => ({ topic, partitions: [partition] }))
       : (reset.topics ?? []);
-  const [group] = await admin.describeGroups([groupId], { lag: false }).catch((error: unknown) => {
-    if (kafkaErrorOf(error) !== 'GROUP_ID_NOT_FOUND') throw error;
-    return [];
-  });
+  const [group] = await admin.describeGroups([groupId], { lag: false }).catch(noneIfGroupMissing);
   const memberCount = group?.members.length ?? 0;
   if (memberCount > 0 && purpose === 'reset') {
     const advice = `stop ${memberCount === 1 ? 'it' : 'them'} first; nothing was changed`;
@@ -121,10 +118,7 @@ function refuseStale(
 
 /** A share group commits no offsets. Its position in a partition is the first unfinished record. */
 async function startOffsetsOf(admin: Source, groupId: string): Promise<readonly NewGroupOffset[]> {
-  const queues = await admin.queues.describe(groupId).catch((error: unknown) => {
-    if (kafkaErrorOf(error) !== 'GROUP_ID_NOT_FOUND') throw error;
-    return [];
-  });
+  const queues = await admin.queues.describe(groupId).catch(noneIfGroupMissing);
   return queues.flatMap(({ topic, partitions }) =>
     partitions.map(({ partition, startOffset }) => ({ topic, partition, offset: startOffset })),
   );

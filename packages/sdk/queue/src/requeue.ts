@@ -42,24 +42,17 @@ export async function requeue(
 ): Promise<RequeuedJob[]> {
   const { partitions, ordersByKey, hasSteps } = await parts.admin.queues.describeTopic(parts.group, parts.topic);
   if (hasSteps === true)
-    throw new RequestFailedError(
-      `no job of ${parts.topic} was moved, because a job with steps would repeat them under a new id; give jobs that wait long their own queue`,
-      { outcome: 'definitelyFailed' },
+    throw refusal(
+      parts,
+      ', because a job with steps would repeat them under a new id; give jobs that wait long their own queue',
     );
   const obstacle = partitions.find(({ error }) => error !== undefined)?.error ?? (await otherGroupProblem(parts));
-  if (obstacle !== undefined)
-    throw new RequestFailedError(`no job of ${parts.topic} was moved: ${obstacle}`, { outcome: 'definitelyFailed' });
+  if (obstacle !== undefined) throw refusal(parts, `: ${obstacle}`);
   const pins = partitions.flatMap(({ pinned }) => pinned ?? []);
   if (pins.length === 0) return [];
-  if (pins.every((pin) => pin.obstacle !== undefined))
-    throw new RequestFailedError(`no job of ${parts.topic} was moved, because ${pins[0]?.obstacle}`, {
-      outcome: 'definitelyFailed',
-    });
+  if (pins.every((pin) => pin.obstacle !== undefined)) throw refusal(parts, `, because ${pins[0]?.obstacle}`);
   if (!validateOnly && !(await parts.jobs.hasIdPeriods()))
-    throw new RequestFailedError(
-      `no job of ${parts.topic} was moved, because that needs feature level 13; run "ottla cluster upgrade --execute"`,
-      { outcome: 'definitelyFailed' },
-    );
+    throw refusal(parts, ', because that needs feature level 13; run "ottla cluster upgrade --execute"');
   await whenAllRead(parts);
   const life = await parts.jobs.life();
   const results: RequeuedJob[] = [];
@@ -97,6 +90,10 @@ export async function requeue(
     }
   }
   return results;
+}
+
+function refusal({ topic }: RequeueParts, reason: string): RequestFailedError {
+  return new RequestFailedError(`no job of ${topic} was moved${reason}`, { outcome: 'definitelyFailed' });
 }
 
 async function otherGroupProblem({ admin, topic, group }: RequeueParts): Promise<string | undefined> {

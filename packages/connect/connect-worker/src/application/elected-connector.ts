@@ -7,11 +7,18 @@
  * The lock only chooses the process. As with the command, transactions and the consumer group keep a former holder from committing.
  */
 import { messageOf } from '@ottla/base';
-import { ClosedError, closeWithClient, OttlaClientError, platformOf, TimedOutError, within } from '@ottla/client-core';
+import {
+  ClosedError,
+  closeWithClient,
+  isUnauthorized,
+  OttlaClientError,
+  platformOf,
+  TimedOutError,
+  within,
+} from '@ottla/client-core';
 import { ConnectConfigError, createPluginContext, type RawConfig } from '@ottla/connect';
 import type { Lock, Session } from '@ottla/coordination';
 import { type Pipeline, pipelineOf } from '../config/pipeline.ts';
-import { isUnauthorized } from '../keys.ts';
 import { type ConnectOptions, createRuntime, type Runtime } from '../runtime.ts';
 import { isFatal, prepare, runToEnd } from '../standalone.ts';
 import { checkConverters } from '../tasks/operations.ts';

@@ -3,7 +3,7 @@
  * the cluster, and such secrets still open.
  */
 import { assert } from '@ottla/base';
-import { OttlaClientError } from '@ottla/client-core';
+import { isUnauthorized } from '@ottla/client-core';
 import { ConnectConfigError, type RawConfig } from '@ottla/connect';
 import { type Coordination, textOf } from '@ottla/coordination';
 import { secretKeyCharsMin } from '../limits.ts';
@@ -76,8 +76,7 @@ export class Vault {
   /** Rewords an authorization error, because it is the worker's own user that lacks the right, and not the caller. */
   #explained<Result>(call: Promise<Result>): Promise<Result> {
     return call.catch((cause: unknown) => {
-      if (!(cause instanceof OttlaClientError) || cause.kafkaError?.endsWith('AUTHORIZATION_FAILED') !== true)
-        throw cause;
+      if (!isUnauthorized(cause)) throw cause;
       throw new ConnectConfigError(
         `An earlier version has stored the key of these secrets in the cluster, so the worker's user needs read on the key ${this.#path}.`,
         { cause },

@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { connectRestClientId, silentLogger, ThrottledLog } from '@ottla/base';
-import { type ClientOptions, OttlaClientError, type SaslOptions } from '@ottla/client-core';
+import { type ClientOptions, kafkaErrorOf, type SaslOptions } from '@ottla/client-core';
 import { createPluginContext } from '@ottla/connect';
 import { Coordination } from '@ottla/coordination';
 import { HttpError } from '@ottla/http-guards';
@@ -122,7 +122,7 @@ export class Access {
       });
       return undefined;
     } catch (error) {
-      const name = error instanceof OttlaClientError ? (error.kafkaError ?? '') : '';
+      const name = kafkaErrorOf(error) ?? '';
       if (name.endsWith('AUTHENTICATION_FAILED')) return 'login';
       if (name.endsWith('AUTHORIZATION_FAILED')) return 'right';
       throw error;

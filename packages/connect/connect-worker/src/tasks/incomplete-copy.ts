@@ -1,7 +1,7 @@
 /** Stops a sink whose copy would lack records, because retention has deleted them before it read them. */
 import { counted } from '@ottla/base';
+import { isUnauthorized } from '@ottla/client-core';
 import { ConnectConfigError, type SinkTask, type TopicPartition } from '@ottla/connect';
-import { isUnauthorized } from '../keys.ts';
 import { causedByTopic, type TaskRun } from './task-run.ts';
 import { rebuildCommandOf } from './topics.ts';
 

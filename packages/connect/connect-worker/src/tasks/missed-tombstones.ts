@@ -1,6 +1,6 @@
 /** Finds the partitions in which compaction has removed a tombstone before a sink has read it. Its target then keeps a deleted key. */
 import type { OffsetQuestion } from '@ottla/admin';
-import { OttlaClientError, within } from '@ottla/client-core';
+import { hasError, within } from '@ottla/client-core';
 import type { TopicPartition } from '@ottla/connect';
 import { topicCheckMs } from '../limits.ts';
 import { type ReadHistory, withRemovedTombstones } from './missed-records.ts';
@@ -52,7 +52,7 @@ async function tombstoneRetentionMsOf(run: TaskRun, name: string): Promise<numbe
     const [config] = await run.spec.runtime.admin.describeConfigs({ type: 'topic', name }, ['delete.retention.ms']);
     return Number(config?.value ?? usualRetentionMs);
   } catch (error) {
-    if (!(error instanceof OttlaClientError) || error.kafkaError !== 'TOPIC_AUTHORIZATION_FAILED') return undefined;
+    if (!hasError(error, 'TOPIC_AUTHORIZATION_FAILED')) return undefined;
     run.context.logger.warn('connect.tombstones.unchecked', {
       reason: `Compaction has removed unread tombstones of ${name}. The sink may not read delete.retention.ms, and assumes one day. If it is shorter, the sink may keep deleted keys.`,
       remedy: 'Grant the worker describe-configs on the topic.',

@@ -1,5 +1,5 @@
 /** What is done for a connector outside its tasks: the check, reading and changing its offsets, and dropping its slot. */
-import { OttlaClientError } from '@ottla/client-core';
+import { noneIfGroupMissing } from '@ottla/client-core';
 import {
   ConnectConfigError,
   createPluginContext,
@@ -84,8 +84,8 @@ export async function readOffsets(runtime: Runtime, pipeline: Pipeline): Promise
 export async function groupOffsetsOf(runtime: Runtime, pipeline: Pipeline): Promise<OffsetToCommit[]> {
   const groups = await runtime.admin
     .describeGroups([consumerGroupOf(runtime.group, pipeline)], { lag: false })
-    .catch(unlessMissing);
-  return (groups?.[0]?.offsets ?? []).filter(({ offset }) => offset >= 0);
+    .catch(noneIfGroupMissing);
+  return (groups[0]?.offsets ?? []).filter(({ offset }) => offset >= 0);
 }
 
 /** Changes offsets of a connector that does not run; without `changes`, deletes all. A refusal is a `ConnectConfigError`. */
@@ -118,7 +118,7 @@ export async function alterOffsets(
   }
   const offsets = all.map(sinkOffsetOf);
   const group = consumerGroupOf(runtime.group, pipeline);
-  const [described] = (await runtime.admin.describeGroups([group], { lag: false }).catch(unlessMissing)) ?? [];
+  const [described] = await runtime.admin.describeGroups([group], { lag: false }).catch(noneIfGroupMissing);
   if ((described?.members.length ?? 0) > 0)
     throw new ConnectConfigError(`The group ${group} still has members. Stop them, or wait for their session timeout.`);
   const scope = await offsetScopeOf(runtime, pipeline);
@@ -131,7 +131,7 @@ export async function alterOffsets(
   );
   const deleted = offsets.filter(({ offset }) => offset === null);
   if (kept.length > 0) await runtime.admin.setGroupOffsets(group, kept);
-  if (deleted.length > 0) await runtime.admin.deleteGroupOffsets(group, deleted).catch(unlessMissing);
+  if (deleted.length > 0) await runtime.admin.deleteGroupOffsets(group, deleted).catch(noneIfGroupMissing);
 }
 
 export async function slotNameOf(runtime: Runtime, pipeline: Pipeline): Promise<string | undefined> {
@@ -193,9 +193,4 @@ async function withContext<Result>(
   } finally {
     abort.abort();
   }
-}
-
-function unlessMissing(error: unknown): undefined {
-  if (error instanceof OttlaClientError && error.kafkaError === 'GROUP_ID_NOT_FOUND') return undefined;
-  throw error;
 }

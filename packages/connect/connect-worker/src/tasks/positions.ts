@@ -2,7 +2,7 @@
  * Stores a source's positions: how far it has read the other system, which Kafka Connect calls source offsets. Each source has its own
  * compacted topic for them, so that no other connector's transaction delays reading them.
  */
-import { OttlaClientError } from '@ottla/client-core';
+import { hasError } from '@ottla/client-core';
 import { createPluginContext, type JsonObject, type SourcePosition, sourcePartitionKey } from '@ottla/connect';
 import { Consumer } from '@ottla/consumer';
 import { Producer, type ProducerOptions } from '@ottla/producer';
@@ -127,7 +127,7 @@ export class Positions {
       await admin.describeTopics([this.#topic], { sizes: false });
     } catch (error) {
       // Only a task, which has created the topic, must not take a missing one for an empty one.
-      const isMissing = error instanceof OttlaClientError && error.kafkaError === 'UNKNOWN_TOPIC_OR_PARTITION';
+      const isMissing = hasError(error, 'UNKNOWN_TOPIC_OR_PARTITION');
       if (isMissing && !this.#isCreated) return 0;
       if (!isMissing) throw error;
     }

@@ -6,6 +6,7 @@
  * A sink that stores offsets itself knows its earlier ones. For other sinks, the key `lives/NAME/TOPIC` has the offsets at the last close.
  */
 import { awaitsSharedEnd, messageOf, sharedEndOffset, type TopicLife } from '@ottla/base';
+import { isUnauthorized } from '@ottla/client-core';
 import {
   type EarlierOffset,
   type PartitionOffset,
@@ -15,7 +16,7 @@ import {
   warn,
 } from '@ottla/connect';
 import { jsonOf, type Key } from '@ottla/coordination';
-import { isUnauthorized, keyPathOf, keysBelow } from '../keys.ts';
+import { keyPathOf, keysBelow } from '../keys.ts';
 import { lastWriteMsMax, missedWarningMs } from '../limits.ts';
 import { type TaskRun, unlessAborted } from './task-run.ts';
 import { lifeOf, rebuildCommandOf } from './topics.ts';

@@ -1,6 +1,6 @@
 /** Runs a sink task as a member of the connector's consumer group. Batches, flushes and rebalances take turns. */
 import { messageOf } from '@ottla/base';
-import { deadLetterBytesMax, OttlaClientError } from '@ottla/client-core';
+import { deadLetterBytesMax, isUnauthorized, OttlaClientError } from '@ottla/client-core';
 import {
   ConnectConfigError,
   isRetriable,
@@ -415,8 +415,7 @@ class SinkFlow {
     try {
       await consumer.commit(changed);
     } catch (error) {
-      if (!(error instanceof OttlaClientError) || error.kafkaError?.endsWith('AUTHORIZATION_FAILED') === true)
-        throw error;
+      if (!(error instanceof OttlaClientError) || isUnauthorized(error)) throw error;
       // The next flush commits again, or the next owner repeats the records.
       run.context.logger.warn('connect.commit.failed', { reason: messageOf(error) });
       return;

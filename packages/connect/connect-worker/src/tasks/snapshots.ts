@@ -1,7 +1,7 @@
 /** What a source needs of the worker to copy a table again: the requests, and the keys that it has published. */
 import { isDeepStrictEqual } from 'node:util';
 import { messageOf } from '@ottla/base';
-import { OttlaClientError } from '@ottla/client-core';
+import { kafkaErrorOf } from '@ottla/client-core';
 import {
   ConnectConfigError,
   type ConnectRecord,
@@ -147,7 +147,7 @@ export async function copyStartOf(
 }
 
 function isRefusal(error: unknown): boolean {
-  return error instanceof OttlaClientError && /AUTHORIZATION_FAILED$|^INVALID_TOPIC/.test(error.kafkaError ?? '');
+  return /AUTHORIZATION_FAILED$|^INVALID_TOPIC/.test(kafkaErrorOf(error) ?? '');
 }
 
 /** See `SourceContext.published`. */

@@ -3,9 +3,9 @@
  * deleted or replaced. So the id of each topic is committed with the positions. A task compares the ids at its start, and starts again
  * when one changes.
  */
+import { isUnauthorized } from '@ottla/client-core';
 import { type ConnectRecord, type SourcePosition, type SourceTask, warn } from '@ottla/connect';
 import { topicSettingsOf } from '../config/pipeline.ts';
-import { isUnauthorized } from '../keys.ts';
 import { missedWarningMs, topicCheckMs, topicOriginsMax, topicOriginsWarningRatio } from '../limits.ts';
 import type { Positions, WrittenTopic } from './positions.ts';
 import type { Encoded } from './stages.ts';

@@ -1,5 +1,5 @@
 /** Reads the committed records of topics from their start, without a group. */
-import { OttlaClientError } from '@ottla/client-core';
+import { hasError } from '@ottla/client-core';
 import type { PartitionOffset } from '@ottla/connect';
 import { Consumer } from '@ottla/consumer';
 import type { Runtime } from '../runtime.ts';
@@ -20,7 +20,7 @@ export async function offsetsOf(
       offset,
     }));
   } catch (error) {
-    if (error instanceof OttlaClientError && error.kafkaError === 'UNKNOWN_TOPIC_OR_PARTITION') return [];
+    if (hasError(error, 'UNKNOWN_TOPIC_OR_PARTITION')) return [];
     throw error;
   }
 }

@@ -1,7 +1,7 @@
 /** Creates the topics that tasks write, and names those that belong to a connector. */
 import type { Admin, TopicDescription } from '@ottla/admin';
 import { murmur2, shellWord, type TopicLife } from '@ottla/base';
-import { deadLetterTopicConfigs, OttlaClientError } from '@ottla/client-core';
+import { deadLetterTopicConfigs, kafkaErrorOf, unlessTopicMissing } from '@ottla/client-core';
 import { ConnectConfigError, type OffsetScope, type RawConfig } from '@ottla/connect';
 import type { Pipeline } from '../config/pipeline.ts';
 import type { Runtime } from '../runtime.ts';
@@ -16,7 +16,7 @@ export async function ensureTopic(admin: Admin, name: string, settings: RawConfi
   try {
     await admin.createTopics([{ name, configs, ...counts }]);
   } catch (error) {
-    const refusal = error instanceof OttlaClientError ? (error.kafkaError ?? '') : '';
+    const refusal = kafkaErrorOf(error) ?? '';
     // A user who may not create topics may still write to existing ones.
     if (/ALREADY_EXISTS$|AUTHORIZATION_FAILED$/.test(refusal)) return;
     throw refusal.startsWith('INVALID_')
@@ -66,12 +66,7 @@ export async function describeTopic(admin: Admin, topic: string): Promise<TopicD
 
 /** Undefined if the topic does not exist. */
 export async function findTopic(admin: Admin, topic: string): Promise<TopicDescription | undefined> {
-  try {
-    return (await admin.describeTopics([topic], { sizes: false }))[0];
-  } catch (error) {
-    if (error instanceof OttlaClientError && error.kafkaError === 'UNKNOWN_TOPIC_OR_PARTITION') return undefined;
-    throw error;
-  }
+  return (await admin.describeTopics([topic], { sizes: false }).catch(unlessTopicMissing))?.[0];
 }
 
 /** Whether a sink subscribes to a topic. */

@@ -91,17 +91,10 @@ export async function setGroupOffsets(
   const wanted = offsets.map(({ topic, partition, offset, metadata = '' }) => {
     return { topic, partition, offset, leaderEpoch: -1, metadata };
   });
-  const [results = []] = await askCoordinators<readonly GroupOffsetResult[]>(
-    context,
-    [groupId],
-    about,
-    async (_, at) => {
-      const request = { groupId, offsets: wanted };
-      const response = await context.connection.callAt(at, groupsService.setGroupOffsets, request, about);
-      return [{ error: coordinatorError(response.offsets), result: response.offsets }];
-    },
-  );
-  throwFirstError(results, `${about} ${groupId}`);
+  await changeOffsets(context, groupId, about, async (at) => {
+    const request = { groupId, offsets: wanted };
+    return (await context.connection.callAt(at, groupsService.setGroupOffsets, request, about)).offsets;
+  });
 }
 
 export async function deleteGroupOffsets(
@@ -112,17 +105,25 @@ export async function deleteGroupOffsets(
   const about = 'delete offsets of group';
   const wanted = partitionsArgument('partitions', partitions).map(({ topic, partition }) => ({ topic, partition }));
   if (wanted.length === 0) return;
-  const [results = []] = await askCoordinators<readonly GroupOffsetResult[]>(
-    context,
-    [groupId],
-    about,
-    async (_, at) => {
-      const request = { groupId, partitions: wanted };
-      const response = await context.connection.callAt(at, groupsService.deleteGroupOffsets, request, about);
-      return [{ error: coordinatorError(response.partitions), result: response.partitions }];
-    },
-  );
-  throwFirstError(results, `${about} ${groupId}`);
+  await changeOffsets(context, groupId, about, async (at) => {
+    const request = { groupId, partitions: wanted };
+    return (await context.connection.callAt(at, groupsService.deleteGroupOffsets, request, about)).partitions;
+  });
+}
+
+/** Sends a change to the coordinator of the group, and throws the error of the first partition that has one. */
+async function changeOffsets(
+  context: AdminContext,
+  groupId: string,
+  about: string,
+  change: (at: ServerAddress) => Promise<readonly GroupOffsetResult[]>,
+): Promise<void> {
+  const [results = []] = await askCoordinators(context, [groupId], about, async (_, at) => {
+    const result = await change(at);
+    return [{ error: coordinatorError(result), result }];
+  });
+  for (const { topic, partition, error } of results)
+    if (error !== undefined) throw errorOfItem(error, `${about} ${groupId} for ${topic}-${partition}`);
 }
 
 /** Asks the coordinators of groups. A request is repeated while its group has no coordinator. */
@@ -177,9 +178,4 @@ function compare(one: string, other: string): number {
 function coordinatorError([first]: readonly GroupOffsetResult[]): ItemError | undefined {
   const error = first?.error;
   return error !== undefined && coordinatorErrors.has(errorOfItem(error, '').kafkaError) ? error : undefined;
-}
-
-function throwFirstError(results: readonly GroupOffsetResult[], about: string): void {
-  for (const { topic, partition, error } of results)
-    if (error !== undefined) throw errorOfItem(error, `${about} for ${topic}-${partition}`);
 }

@@ -5,11 +5,10 @@
  * configs follow from all claims, and are changed under a lock. A claim counts while its session lives. After an
  * interruption it counts until its topics have no moves, or until a call with the same aims takes over.
  */
-import { TimedOutError } from '@ottla/client-core';
+import { TimedOutError, unlessTopicMissing } from '@ottla/client-core';
 import { type Coordination, jsonOf, type Key, type Session, SessionLostError } from '@ottla/coordination';
 import { alterConfigs, describeConfigs } from '../configs.ts';
 import type { AdminContext } from '../context.ts';
-import { unlessTopicDeleted } from '../error-kinds.ts';
 import { throttleLockWaitMs } from '../limits.ts';
 import { listReassignments } from '../topics/replicas.ts';
 import type { ConfigChange, ConfigResource } from '../types.ts';
@@ -138,9 +137,9 @@ export class MoveThrottle {
     if (claims.length > 0)
       wanted.set(`${savedPrefix}broker`, String(Math.min(...claims.map(({ bytesPerSecond }) => bytesPerSecond))));
     for (const topic of claims.flatMap(({ topics }) => topics)) wanted.set(`${savedPrefix}topic/${topic}`, '*');
-    for (const [path, value] of wanted) await this.#set(path, value, saved).catch(unlessTopicDeleted);
+    for (const [path, value] of wanted) await this.#set(path, value, saved).catch(unlessTopicMissing);
     for (const key of saved.filter(({ path }) => !wanted.has(path))) {
-      await this.#alter(key.path, jsonOf(key) as OperatorValues).catch(unlessTopicDeleted);
+      await this.#alter(key.path, jsonOf(key) as OperatorValues).catch(unlessTopicMissing);
       await this.#coordination.delete(key.path);
     }
   }

@@ -3,8 +3,8 @@
  * the middle of another one may undo some of its moves.
  */
 
+import { unlessTopicMissing } from '@ottla/client-core';
 import type { AdminContext } from '../context.ts';
-import { unlessTopicDeleted } from '../error-kinds.ts';
 import { movesInFlightMax } from '../limits.ts';
 import { proposeMoves } from '../topics/replicas.ts';
 import { describeTopics } from '../topics/topics.ts';
@@ -42,7 +42,7 @@ export class RebalancePlan {
   /** Whether these partitions still have the replicas from which their moves were planned. */
   async #areStillValid(moves: readonly ProposedMove[], ongoing: readonly OngoingReassignment[]): Promise<boolean> {
     const names = [...new Set(moves.map(({ topic }) => topic))];
-    const topics = await describeTopics(this.#context, names, false).catch(unlessTopicDeleted);
+    const topics = await describeTopics(this.#context, names, false).catch(unlessTopicMissing);
     return moves.every(({ topic, partition, presentReplicaIds }) => {
       const isSame = (other: TopicPartition): boolean => other.topic === topic && other.partition === partition;
       const removing = ongoing.find(isSame)?.removingReplicaIds ?? [];

@@ -1,8 +1,7 @@
 /** Moves replicas until aims are reached. */
 
-import { MovesStalledError, stalledMoves } from '@ottla/client-core';
+import { kafkaErrorOf, MovesStalledError, stalledMoves } from '@ottla/client-core';
 import type { AdminContext } from '../context.ts';
-import { kafkaErrorOf } from '../error-kinds.ts';
 import { movesInFlightMax, stalledMsMax } from '../limits.ts';
 import { describeQuorum } from '../nodes/quorum.ts';
 import { listReassignments, proposeMoves, reassignPartitions } from '../topics/replicas.ts';

@@ -5,13 +5,13 @@ import {
   type CallGuard,
   type Connection,
   integerOption,
+  isUnauthorized,
   objectArgument,
   RequestFailedError,
   textArgument,
 } from '@ottla/client-core';
 import { clusterService, diagnosisService } from '@ottla/rpc';
 import type { AdminContext } from '../context.ts';
-import { kafkaErrorOf } from '../error-kinds.ts';
 import { sizesTimeoutMsMax } from '../limits.ts';
 import type { ExaminedNode, NodeDescription } from '../types.ts';
 import { examineNodes } from './examine-nodes.ts';
@@ -73,9 +73,7 @@ export class NodeAdmin {
         const settled = await Promise.allSettled((await this.#brokers(nodeId)).map(ask));
         const histories = settled.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
         const errors = settled.flatMap((one) => (one.status === 'rejected' ? [one.reason as Error] : []));
-        const refusal = errors.find(
-          (error) => histories.length === 0 || kafkaErrorOf(error)?.endsWith('AUTHORIZATION_FAILED'),
-        );
+        const refusal = errors.find((error) => histories.length === 0 || isUnauthorized(error));
         if (refusal !== undefined) throw refusal;
         if (histories.length === 0)
           throw new RequestFailedError(`no broker ${nodeId === undefined ? '' : `${nodeId} `}is in service`, {

@@ -1,9 +1,14 @@
 /** Deletes a queue: its group with its configs, and the topics that belong to it alone. */
 import { counted, deadLetterTopicOf, journalTopicOf, messageOf, queueOptionTable } from '@ottla/base';
-import { markOutcomeUnknown, RequestFailedError } from '@ottla/client-core';
+import {
+  ifRefused,
+  kafkaErrorOf,
+  markOutcomeUnknown,
+  noneIfGroupMissing,
+  RequestFailedError,
+} from '@ottla/client-core';
 import { describeConfigs } from '../configs.ts';
 import type { AdminContext } from '../context.ts';
-import { kafkaErrorOf } from '../error-kinds.ts';
 import { deleteGroups, describeGroups, listGroups } from '../groups/groups.ts';
 import { deleteTopics, describeTopics } from '../topics/topics.ts';
 import { titleOfUse } from '../uses/consequences.ts';
@@ -33,7 +38,7 @@ const refusal = (message: string): Error => new RequestFailedError(message, { ou
 
 /** The number of the group's workers; undefined if the group does not exist. Rejects if it is not a queue. */
 export async function countWorkers(context: AdminContext, group: string): Promise<number | undefined> {
-  const [found] = await describeGroups(context, [group], false).catch(noneIfMissing);
+  const [found] = await describeGroups(context, [group], false).catch(noneIfGroupMissing);
   if (found === undefined) return undefined;
   if (found.protocolType !== 'share')
     throw refusal(`${group} is a consumer group, not a queue; delete it with "ottla group delete ${group}"`);
@@ -75,10 +80,9 @@ export async function planDeletion(
 /** After an interrupted deletion, the topic of the jobs is gone, and only the configs of the group tell of the journal. */
 async function hasJournal(context: AdminContext, group: string, queues: readonly DescribedQueue[]): Promise<boolean> {
   if (queues.length > 0) return queues.some(({ hasSteps }) => hasSteps === true);
-  const configs = await describeConfigs(context, { type: 'group', name: group }, []).catch((error: unknown) => {
-    if (kafkaErrorOf(error) === 'GROUP_AUTHORIZATION_FAILED') return [];
-    throw error;
-  });
+  const configs = await describeConfigs(context, { type: 'group', name: group }, []).catch(
+    ifRefused('GROUP_AUTHORIZATION_FAILED', []),
+  );
   return configs.some(({ name, value }) => name === queueOptionTable.hasSteps.config && value === 'true');
 }
 
@@ -147,7 +151,7 @@ async function otherUsers(
     );
   for (const { groupId, protocolType } of listed.groups) {
     const [reader] =
-      protocolType === 'share' ? [] : await describeGroups(context, [groupId], false).catch(noneIfMissing);
+      protocolType === 'share' ? [] : await describeGroups(context, [groupId], false).catch(noneIfGroupMissing);
     if (reader === undefined) continue;
     for (const { topic } of [...reader.offsets, ...reader.members.flatMap(({ partitions }) => partitions)])
       users.set(topic, `consumer group ${groupId}`);
@@ -158,9 +162,4 @@ async function otherUsers(
     (kind === 'keyIndex' && topic === journalTopicOf(group));
   for (const use of declared.uses) if (!isOwn(use)) users.set(use.topic, titleOfUse(use));
   return users;
-}
-
-function noneIfMissing(error: unknown): [] {
-  if (kafkaErrorOf(error) === 'GROUP_ID_NOT_FOUND') return [];
-  throw error;
 }

@@ -1,10 +1,10 @@
 /** Restores one topic from a backup point. The cluster does the work; this client only begins it and waits. */
 
 import { pollUntil, retry, type TimePorts } from '@ottla/base';
-import { entriesOf, flagOption, integerArgument, TimedOutError, textArgument } from '@ottla/client-core';
+import { entriesOf, flagOption, integerArgument, kafkaErrorOf, TimedOutError, textArgument } from '@ottla/client-core';
 import { type RestoredTopic, type RestoreTopicRequest, type RestoreTopicResponse, storageService } from '@ottla/rpc';
 import type { Call } from '../context.ts';
-import { isRetriable, kafkaErrorOf } from '../error-kinds.ts';
+import { isRetriable } from '../error-kinds.ts';
 import { restorePollMs, restoreProblemMsMax, restoreRetries, restoreUnseenMsMax } from '../limits.ts';
 
 export interface RestoreTopicOptions {

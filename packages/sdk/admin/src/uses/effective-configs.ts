@@ -1,9 +1,9 @@
 /** Reads the values that are in effect on topics before and after a change, whichever config of the topic or of the brokers sets them. */
 import { forEachParallel, messageOf } from '@ottla/base';
+import { kafkaErrorOf } from '@ottla/client-core';
 import { type LayeredConfig, namesInAnyUnit, valuesInAnyUnit } from '../config-layers.ts';
 import { describeWithOrigins } from '../configs.ts';
 import type { AdminContext } from '../context.ts';
-import { kafkaErrorOf } from '../error-kinds.ts';
 import { judgedTopicsMax } from '../limits.ts';
 import { describeCluster } from '../nodes/quorum.ts';
 import type { BacklogSource } from './backlogs.ts';

@@ -1,6 +1,6 @@
 /** Decides whether a queue's `steps` option may change. Its jobs and workers depend on the option, and on the journal topic behind it. */
 import { counted, journalTopicOf } from '@ottla/base';
-import { kafkaErrorOf } from '../error-kinds.ts';
+import { noneIfGroupMissing } from '@ottla/client-core';
 import type { BacklogSource } from './backlogs.ts';
 import type { JudgeConfigsOptions } from './use-types.ts';
 
@@ -11,10 +11,7 @@ export async function stepsRefusalOf(
   turnsOn: boolean,
   { plannedTopics }: JudgeConfigsOptions,
 ): Promise<string | undefined> {
-  const queues = await admin.queues.describe(group).catch((error: unknown) => {
-    if (kafkaErrorOf(error) !== 'GROUP_ID_NOT_FOUND') throw error;
-    return [];
-  });
+  const queues = await admin.queues.describe(group).catch(noneIfGroupMissing);
   const queue = queues.find(({ topic }) => topic === group);
   if (queue === undefined || (queue.hasSteps === true) === turnsOn) return undefined;
   const unknownBecause = queue.partitions.find(({ error }) => error !== undefined)?.error;

@@ -4,16 +4,15 @@ import {
   type AbortOptions,
   abortable,
   type CallGuard,
+  hasError,
   InvalidOptionError,
   listArgument,
-  OttlaClientError,
   objectArgument,
   textArgument,
   wordArgument,
 } from '@ottla/client-core';
 import { usesService } from '@ottla/rpc';
 import type { AdminContext } from '../context.ts';
-import { kafkaErrorOf } from '../error-kinds.ts';
 import { judgedTopicsMax, useListing } from '../limits.ts';
 import type { ConfigResource } from '../types.ts';
 import { type BacklogSource, type ConsumerGroups, describeConsumerGroups } from './backlogs.ts';
@@ -224,8 +223,7 @@ export class UseAdmin {
         await this.#context.call(usesService.declareUses, request, `declare the topics of ${name}`);
         return true;
       } catch (error) {
-        const isDenied = error instanceof OttlaClientError && error.kafkaError === 'TOPIC_AUTHORIZATION_FAILED';
-        if (isDenied || kafkaErrorOf(error) === 'UNSUPPORTED_VERSION') return false;
+        if (hasError(error, 'TOPIC_AUTHORIZATION_FAILED', 'UNSUPPORTED_VERSION')) return false;
         throw error;
       }
     });

@@ -32,14 +32,48 @@ export function errorOfRpc(error: RpcError, about: string): OttlaClientError {
   return new RequestFailedError(message + advice, { ...details, kafkaError, retriable: isRetriable });
 }
 
+/** The name of the error with which a broker has refused a request. */
+export function kafkaErrorOf(error: unknown): string | undefined {
+  return error instanceof OttlaClientError ? error.kafkaError : undefined;
+}
+
+/** Whether a broker has refused a request with one of these errors. */
+export function hasError(error: unknown, ...names: readonly string[]): boolean {
+  return names.includes(kafkaErrorOf(error) ?? '');
+}
+
+/** A handler for `catch` that returns `fallback` if a broker has refused with this error, and throws all others. */
+export function ifRefused<const Fallback>(name: string, fallback: Fallback): (error: unknown) => Fallback {
+  return (error) => {
+    if (!hasError(error, name)) throw error;
+    return fallback;
+  };
+}
+
+/** For `catch`: throws all errors but that of a topic that does not exist. */
+export function unlessTopicMissing(error: unknown): undefined {
+  if (!hasError(error, 'UNKNOWN_TOPIC_OR_PARTITION')) throw error;
+}
+
+/** For `catch`: throws all errors but that of a group that does not exist. */
+export function noneIfGroupMissing(error: unknown): [] {
+  if (!hasError(error, 'GROUP_ID_NOT_FOUND')) throw error;
+  return [];
+}
+
+/** Whether the client's user lacks a right. */
+export function isUnauthorized(error: unknown): boolean {
+  return kafkaErrorOf(error)?.endsWith('AUTHORIZATION_FAILED') === true;
+}
+
 /** Whether the server has refused the client's login. Waiting does not help then. */
 export function isLoginRefused(error: unknown): error is OttlaClientError {
-  return error instanceof OttlaClientError && error.kafkaError === 'SASL_AUTHENTICATION_FAILED';
+  return hasError(error, 'SASL_AUTHENTICATION_FAILED');
 }
 
 /** Whether the metadata cannot be read until somebody changes the login or upgrades the cluster. */
 export function isClusterUnusable(error: unknown): error is OttlaClientError {
-  return isLoginRefused(error) || (error instanceof OttlaClientError && error.kafkaError === 'UNSUPPORTED_VERSION');
+  return isLoginRefused(error) || hasError(error, 'UNSUPPORTED_VERSION');
 }
 
 /** Converts any thrown value to a client error. */

@@ -9,10 +9,12 @@ import { Admin } from '@ottla/admin';
 import { messageOf } from '@ottla/base';
 import {
   type ClientOptions,
+  ifRefused,
   OttlaClientError,
   partitionOfKey,
   platformOf,
   RequestFailedError,
+  unlessTopicMissing,
   within,
 } from '@ottla/client-core';
 import { KeyedTopic } from '@ottla/keys';
@@ -150,14 +152,11 @@ export class Publisher {
 
   async #ensureMarkerTopic(): Promise<void> {
     const admin = new Admin(this.#options);
-    const unless = (kafkaError: string) => (error: unknown) => {
-      if (!(error instanceof OttlaClientError) || error.kafkaError !== kafkaError) throw error;
-    };
     try {
-      const found = await admin.describeTopics([clusterName], { sizes: false }).catch(unless(missingTopic));
+      const found = await admin.describeTopics([clusterName], { sizes: false }).catch(unlessTopicMissing);
       if (found !== undefined) return;
       const topic = { name: clusterName, partitions: 1, configs: markerConfigs };
-      await admin.createTopics([topic]).catch(unless('TOPIC_ALREADY_EXISTS'));
+      await admin.createTopics([topic]).catch(ifRefused('TOPIC_ALREADY_EXISTS', undefined));
     } finally {
       await admin.close();
     }

@@ -1,11 +1,17 @@
 import type { Admin } from '@ottla/admin';
-import { type AbortOptions, hasUnknownOutcome, InvalidOptionError, markOutcomeUnknown } from '@ottla/client-core';
+import {
+  type AbortOptions,
+  hasUnknownOutcome,
+  InvalidOptionError,
+  ifRefused,
+  markOutcomeUnknown,
+} from '@ottla/client-core';
 import { checkScheduleTimes } from '../options/call-checks.ts';
 import { msOf } from '../options/duration.ts';
 import type { ScheduleTimes } from '../options/options.ts';
 import type { JobRecord } from '../records/job-codec.ts';
 import { optionHeadersOf } from '../records/job-headers.ts';
-import { hasError, type SetUp } from '../setup/set-up.ts';
+import type { SetUp } from '../setup/set-up.ts';
 import type { JobSender } from './job-sender.ts';
 
 interface ScheduleParts {
@@ -38,10 +44,7 @@ export function putSchedule(
 export function deleteSchedule({ topic, admin, setUp }: Omit<ScheduleParts, 'sender'>, name: string): Promise<boolean> {
   setUp.checkOpen();
   return retryChange(setUp, () =>
-    admin.schedules.delete(topic, name).catch((error: unknown) => {
-      if (hasError(error, 'UNKNOWN_TOPIC_OR_PARTITION')) return false;
-      throw error;
-    }),
+    admin.schedules.delete(topic, name).catch(ifRefused('UNKNOWN_TOPIC_OR_PARTITION', false)),
   );
 }
 

@@ -2,6 +2,7 @@
 import type { Admin, ConfigChange, ConfigDescription } from '@ottla/admin';
 import { deadLetterTopicOf, keepOptions, type Logger, messageOf, retentionOfKeep } from '@ottla/base';
 import {
+  hasError,
   InvalidOptionError,
   OttlaClientError,
   objectArgument,
@@ -121,7 +122,7 @@ export async function setRetention(admin: Admin, logger: Logger, kept: KeptTopic
     present = ownValues(await admin.describeConfigs(resource));
     problem = chosenRetention(kind, present, ageBefore);
   } catch (error) {
-    if (error instanceof OttlaClientError && error.kafkaError === 'UNKNOWN_TOPIC_OR_PARTITION') return;
+    if (hasError(error, 'UNKNOWN_TOPIC_OR_PARTITION')) return;
     problem = refusalOf(error);
   }
   const wanted = retention({ group, topic: present });

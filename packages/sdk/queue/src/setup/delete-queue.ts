@@ -1,6 +1,6 @@
 import type { Admin, QueueDeletion } from '@ottla/admin';
-import { type AbortOptions, InvalidOptionError } from '@ottla/client-core';
-import { hasError, type SetUp } from './set-up.ts';
+import { type AbortOptions, hasError, InvalidOptionError } from '@ottla/client-core';
+import type { SetUp } from './set-up.ts';
 
 interface DeletionParts {
   readonly admin: Admin;

@@ -1,7 +1,7 @@
 /** Creates and checks the topic in which a queue with steps has its journals. */
 import type { Admin } from '@ottla/admin';
 import { journalTopicOf } from '@ottla/base';
-import { InvalidStateError, OttlaClientError } from '@ottla/client-core';
+import { InvalidStateError, unlessTopicMissing } from '@ottla/client-core';
 import { stepsConfig } from './group-configs.ts';
 
 /** With another value, a job could lose stored steps, and repeat them. */
@@ -22,9 +22,7 @@ export const journalTopicConfigs: Readonly<Record<string, string>> = {
 /** The topic of the queue must exist. A rejection with `TOPIC_ALREADY_EXISTS` means that another process was faster. */
 export async function ensureJournalTopic(admin: Admin, queue: string): Promise<void> {
   const name = journalTopicOf(queue);
-  const configs = await admin.describeConfigs({ type: 'topic', name }).catch((error: unknown) => {
-    if (!(error instanceof OttlaClientError) || error.kafkaError !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error;
-  });
+  const configs = await admin.describeConfigs({ type: 'topic', name }).catch(unlessTopicMissing);
   if (configs === undefined) {
     const partitions = (await offsetsOf(admin, queue, 'latest')).length;
     await admin.createTopics([{ name, partitions, configs: journalTopicConfigs }]);

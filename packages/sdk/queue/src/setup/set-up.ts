@@ -12,7 +12,9 @@ import {
 import {
   type ClientPlatform,
   ClosedError,
+  hasError,
   InvalidOptionError,
+  ifRefused,
   OttlaClientError,
   RequestFailedError,
   TimedOutError,
@@ -67,8 +69,6 @@ const takesLettersConfig = 'errors.deadletterqueue.group.enable';
 const endlessRetention = { 'retention.ms': '-1', 'retention.bytes': '-1' };
 const retentionConfigs = [keepConfig, 'retention.ms', 'retention.bytes'];
 
-export const hasError = (error: unknown, ...names: readonly string[]): boolean =>
-  error instanceof OttlaClientError && names.includes(error.kafkaError ?? '');
 const isDenied = (error: unknown): boolean =>
   hasError(error, 'TOPIC_AUTHORIZATION_FAILED', 'GROUP_AUTHORIZATION_FAILED');
 
@@ -435,9 +435,9 @@ export class SetUp {
       'max.message.bytes': String(2 * 1024 * 1024),
       ...endlessRetention,
     };
-    await this.#parts.admin.createTopics([{ name, partitions: 1, configs }]).catch((error: unknown) => {
-      if (!hasError(error, 'TOPIC_ALREADY_EXISTS')) throw error;
-    });
+    await this.#parts.admin
+      .createTopics([{ name, partitions: 1, configs }])
+      .catch(ifRefused('TOPIC_ALREADY_EXISTS', undefined));
   }
 
   /** Repeats a step during elections and restarts, and if another process creates the same topic at the same time. */

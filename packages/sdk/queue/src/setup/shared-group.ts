@@ -1,7 +1,7 @@
 /** Queues with one `group` have one set of options, because the cluster stores them as configs of the group. */
 import type { Admin, ConfigDescription } from '@ottla/admin';
 import { queueOptionPair, shellWord } from '@ottla/base';
-import { InvalidOptionError, OttlaClientError } from '@ottla/client-core';
+import { InvalidOptionError, noneIfGroupMissing } from '@ottla/client-core';
 import { deadLetterConfig } from './group-configs.ts';
 
 interface GroupMember {
@@ -47,10 +47,6 @@ export async function inheritedRisks(
 }
 
 async function otherTopicsOf({ admin, group, topic }: GroupMember): Promise<string[]> {
-  try {
-    return (await admin.queues.describe(group)).map((queue) => queue.topic).filter((name) => name !== topic);
-  } catch (error) {
-    if (error instanceof OttlaClientError && error.kafkaError === 'GROUP_ID_NOT_FOUND') return [];
-    throw error;
-  }
+  const queues = await admin.queues.describe(group).catch(noneIfGroupMissing);
+  return queues.map((queue) => queue.topic).filter((name) => name !== topic);
 }

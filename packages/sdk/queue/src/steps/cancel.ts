@@ -14,7 +14,9 @@ import {
 } from '@ottla/admin';
 import {
   type AbortOptions,
+  hasError,
   InvalidStateError,
+  isUnauthorized,
   JobFailedError,
   OttlaClientError,
   reasonOf,
@@ -26,7 +28,7 @@ import { isConflict, type Journal } from '../journal/journal.ts';
 import type { Journals } from '../journal/journals.ts';
 import { cancelledAtOnceMax } from '../limits.ts';
 import { runIdOf } from '../records/step-values.ts';
-import { hasError, SetUp } from '../setup/set-up.ts';
+import { SetUp } from '../setup/set-up.ts';
 import type { CancelRunOptions } from '../step-job.ts';
 import { changeEach } from './change-each.ts';
 import { RunLog } from './run-log.ts';
@@ -111,8 +113,7 @@ export async function cancelChildren(
 }
 
 function isDenied(error: unknown): boolean {
-  if (!(error instanceof OttlaClientError)) return false;
-  return error.kafkaError?.endsWith('_AUTHORIZATION_FAILED') === true || isDenied(error.cause);
+  return error instanceof OttlaClientError && (isUnauthorized(error) || isDenied(error.cause));
 }
 
 async function cancelJobs(

@@ -2,14 +2,13 @@
 
 import type { JobStatus } from '@ottla/admin';
 import { stringifyWithBigints } from '@ottla/base';
-import { InvalidOptionError } from '@ottla/client-core';
+import { hasError, InvalidOptionError } from '@ottla/client-core';
 import type { HeldJob } from '../delivery/held-job.ts';
 import type { AddedJobs, Begun, ParentHeader } from '../journal/entries.ts';
 import { childMessageOf, type Journals } from '../journal/journals.ts';
 import { keepResult, lostResult } from '../journal/kept-results.ts';
 import { parentKey } from '../records/job-headers.ts';
 import { childSubject } from '../records/step-values.ts';
-import { hasError } from '../setup/set-up.ts';
 import type { ChildrenCall } from './calls.ts';
 import type { RunLog } from './run-log.ts';
 
