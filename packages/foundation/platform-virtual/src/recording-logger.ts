@@ -19,22 +19,11 @@ export function createRecordingLogger(): RecordingLogger {
 }
 
 function loggerInto(events: LoggedEvent[], common: LogFields): Logger {
-  const note = (level: LoggedEvent['level'], event: string, fields: LogFields = {}): void => {
-    events.push({ level, event, fields: { ...common, ...fields } });
-  };
-  return {
-    debug: (event, fields) => {
-      note('debug', event, fields);
-    },
-    info: (event, fields) => {
-      note('info', event, fields);
-    },
-    warn: (event, fields) => {
-      note('warn', event, fields);
-    },
-    error: (event, fields) => {
-      note('error', event, fields);
-    },
-    child: (fields) => loggerInto(events, { ...common, ...fields }),
-  };
+  const at =
+    (level: LoggedEvent['level']): Logger['info'] =>
+    (event, fields) => {
+      events.push({ level, event, fields: { ...common, ...fields } });
+    };
+  const child: Logger['child'] = (fields) => loggerInto(events, { ...common, ...fields });
+  return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error'), child };
 }

@@ -16,7 +16,7 @@ import {
   type RpcNetwork,
   type Timers,
 } from '@ottla/base';
-import type { CrashChoice } from './disk/disk-state.ts';
+import type { CrashChoice } from './disk/crash-choice.ts';
 import { VirtualDisk } from './disk/virtual-disk.ts';
 import { VirtualKeyValueStores } from './key-value/virtual-key-value-stores.ts';
 import { VirtualNetwork } from './network/virtual-network.ts';
@@ -139,15 +139,14 @@ export class VirtualMachine<Node extends { stop(): Promise<void> }> {
     this.#life = life;
     this.#starts += 1;
     this.#note(`start ${this.#starts}`);
-    const died = new Promise<StartResult<Node>>((resolve) => {
-      this.#ended = new Promise((resolveEnded) => {
-        this.#reportEnd = () => {
-          resolve({ kind: 'died' });
-          resolveEnded();
-        };
-      });
-    });
-    const result = await Promise.race([this.#start(process, life), died]);
+    const died = Promise.withResolvers<StartResult<Node>>();
+    const ended = Promise.withResolvers<void>();
+    this.#ended = ended.promise;
+    this.#reportEnd = () => {
+      died.resolve({ kind: 'died' });
+      ended.resolve();
+    };
+    const result = await Promise.race([this.#start(process, life), died.promise]);
     this.#note(result.kind === 'refused' ? `refused to start: ${messageOf(result.error)}` : result.kind);
     if (result.kind === 'up') this.#node = result.node;
     if (result.kind === 'refused') this.kill();

@@ -1,4 +1,5 @@
 import { type ListedObject, type ObjectRange, type ObjectStore, ObjectStoreError, type Timers } from '@ottla/base';
+import { joined } from './disk/growable-bytes.ts';
 
 export interface ObjectRequest {
   readonly kind: 'put' | 'get' | 'list' | 'delete';
@@ -88,14 +89,4 @@ export class VirtualObjectStore implements ObjectStore {
       });
     });
   }
-}
-
-function joined(parts: readonly Uint8Array[]): Uint8Array {
-  const bytes = new Uint8Array(parts.reduce((sum, { length }) => sum + length, 0));
-  let at = 0;
-  for (const part of parts) {
-    bytes.set(part, at);
-    at += part.length;
-  }
-  return bytes;
 }

@@ -3,7 +3,20 @@
  * synced one, and `versions` the latest. For a change of a name, it returns whether that is kept.
  */
 import type { SeededRandomness } from '../seeded-randomness.ts';
-import type { CrashChoice } from './disk-state.ts';
+import type { InodeId } from './journal.ts';
+
+/**
+ * The effect of a power loss, with one decision for each unit that was not durable. Zero and false mean that it is
+ * lost.
+ */
+export interface CrashChoice {
+  /** The version of a sector that is on the medium: 0 is the durable one, n the nth one written after it. */
+  sector(inode: InodeId, sector: number, versions: number): number;
+  /** The size of the file: 0 is the durable one, n the nth one after it. */
+  size(inode: InodeId, versions: number): number;
+  /** Whether the nth pending change of a name is on the medium. */
+  name(index: number): boolean;
+}
 
 /** Everything that was not synced is lost. */
 export const allLost: CrashChoice = { sector: () => 0, size: () => 0, name: () => false };

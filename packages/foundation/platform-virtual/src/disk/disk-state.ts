@@ -6,25 +6,13 @@
  * change of a name, which a power loss keeps or loses as a whole.
  */
 import { assert, type FileVersion } from '@ottla/base';
-import { type FileCrash, FileState } from './file-state.ts';
+import type { CrashChoice } from './crash-choice.ts';
+import { FileState } from './file-state.ts';
 import type { DiskStep, EntryLocation, InodeId } from './journal.ts';
 import { NameTable } from './name-table.ts';
 
 /** The directory `/`, which always exists. */
 export const rootInode: InodeId = 0;
-
-/**
- * The effect of a power loss, with one decision for each unit that was not durable. Zero and false mean that it is
- * lost.
- */
-export interface CrashChoice {
-  /** The version of a sector that is on the medium: 0 is the durable one, n the nth one written after it. */
-  sector(inode: InodeId, sector: number, versions: number): number;
-  /** The size of the file: 0 is the durable one, n the nth one after it. */
-  size(inode: InodeId, versions: number): number;
-  /** Whether the nth pending change of a name is on the medium. */
-  name(index: number): boolean;
-}
 
 /** Files, directories and names, in their volatile and their durable state. */
 export class DiskState {
@@ -136,30 +124,29 @@ export class DiskState {
 
   /** The disk after a power loss. All of it is durable. */
   crash(choice: CrashChoice): DiskState {
-    const after = new DiskState();
-    after.names = this.names.crash((index) => choice.name(index));
-    after.directories = new Set(this.directories);
-    after.nextInode = this.nextInode;
-    after.lastChanges = new Map(this.lastChanges);
-    after.lastWrites = new Map(this.lastWrites);
-    after.changes = this.changes;
+    const after = this.copyWithoutFiles(this.names.crash((index) => choice.name(index)));
     for (const inode of after.reachable()) {
       const file = this.files.get(inode);
-      if (file !== undefined) after.files.set(inode, file.crash(fileCrash(inode, choice)));
+      if (file !== undefined) after.files.set(inode, file.crash(inode, choice));
     }
     return after;
   }
 
   clone(): DiskState {
-    const copy = new DiskState();
+    const copy = this.copyWithoutFiles(this.names.clone());
     copy.files = new Map([...this.files].map(([inode, file]) => [inode, file.clone()]));
+    copy.steps = this.steps;
+    return copy;
+  }
+
+  private copyWithoutFiles(names: NameTable): DiskState {
+    const copy = new DiskState();
+    copy.names = names;
     copy.directories = new Set(this.directories);
-    copy.names = this.names.clone();
     copy.nextInode = this.nextInode;
     copy.lastChanges = new Map(this.lastChanges);
     copy.lastWrites = new Map(this.lastWrites);
     copy.changes = this.changes;
-    copy.steps = this.steps;
     return copy;
   }
 
@@ -194,11 +181,4 @@ export interface PendingUnits {
   readonly names: number;
   readonly sectors: readonly { readonly inode: InodeId; readonly sector: number; readonly versions: number }[];
   readonly sizes: readonly { readonly inode: InodeId; readonly versions: number }[];
-}
-
-function fileCrash(inode: InodeId, choice: CrashChoice): FileCrash {
-  return {
-    sector: (sector, versions) => choice.sector(inode, sector, versions),
-    size: (versions) => choice.size(inode, versions),
-  };
 }

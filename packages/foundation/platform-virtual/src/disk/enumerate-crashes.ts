@@ -8,8 +8,8 @@
  */
 import { crashSamplesDefault, crashUnitsMaxDefault } from '../limits.ts';
 import { createSeededRandomness } from '../seeded-randomness.ts';
-import { allKept, allLost, randomCrash, truncated, zeroFilled } from './crash-choice.ts';
-import type { CrashChoice, DiskState, PendingUnits } from './disk-state.ts';
+import { allKept, allLost, type CrashChoice, randomCrash, truncated, zeroFilled } from './crash-choice.ts';
+import type { DiskState, PendingUnits } from './disk-state.ts';
 import { describeEntry, type InodeId } from './journal.ts';
 import { VirtualDisk, type VirtualDiskOptions } from './virtual-disk.ts';
 

@@ -4,7 +4,9 @@
  * The size is the durable one, a later one, or between the two.
  */
 import { sectorBytes } from '../limits.ts';
+import type { CrashChoice } from './crash-choice.ts';
 import { GrowableBytes } from './growable-bytes.ts';
+import type { InodeId } from './journal.ts';
 
 /**
  * The content of a sector after one write. `forgotten`: a failed sync marked it as clean, so no later sync writes it.
@@ -19,12 +21,6 @@ interface SizeVersion {
   readonly sequence: number;
   readonly size: number;
   readonly forgotten: boolean;
-}
-
-/** The effect of a power loss on a file: 0 is the durable state, n the nth version after it. */
-export interface FileCrash {
-  sector(sector: number, versions: number): number;
-  size(versions: number): number;
 }
 
 /** The volatile and the durable state of one file. */
@@ -104,11 +100,11 @@ export class FileState {
   }
 
   /** The file after a power loss. */
-  crash(choice: FileCrash): FileState {
+  crash(inode: InodeId, choice: CrashChoice): FileState {
     const kept = this.durable.clone();
-    const size = this.sizes[choice.size(this.sizes.length) - 1]?.size ?? this.durable.size;
+    const size = this.sizes[choice.size(inode, this.sizes.length) - 1]?.size ?? this.durable.size;
     for (const [sector, versions] of this.sectors) {
-      const version = versions[choice.sector(sector, versions.length) - 1];
+      const version = versions[choice.sector(inode, sector, versions.length) - 1];
       if (version !== undefined) kept.write(version.bytes, sector * sectorBytes);
     }
     kept.resize(size);

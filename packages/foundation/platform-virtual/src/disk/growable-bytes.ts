@@ -39,11 +39,6 @@ export class GrowableBytes {
     return copy;
   }
 
-  /** Whether all bytes from `position` on are zero. */
-  isZeroFrom(position: number): boolean {
-    return !this.store.subarray(position, this.length).some((byte) => byte !== 0);
-  }
-
   clone(): GrowableBytes {
     return new GrowableBytes(this.store.slice(0, this.length));
   }
@@ -54,4 +49,15 @@ export class GrowableBytes {
     larger.set(this.store.subarray(0, this.length));
     this.store = larger;
   }
+}
+
+/** A copy, so that later changes of the caller's chunks have no effect. */
+export function joined(chunks: readonly Uint8Array[]): Uint8Array {
+  const bytes = new Uint8Array(chunks.reduce((sum, chunk) => sum + chunk.length, 0));
+  let at = 0;
+  for (const chunk of chunks) {
+    bytes.set(chunk, at);
+    at += chunk.length;
+  }
+  return bytes;
 }

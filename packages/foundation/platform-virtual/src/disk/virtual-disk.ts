@@ -22,11 +22,13 @@ import {
   type FileSystem,
   FileSystemError,
   type Timers,
+  wait,
 } from '@ottla/base';
+import type { CrashChoice } from './crash-choice.ts';
 import type { DiskAccess } from './disk-access.ts';
 import { failure, injected } from './disk-errors.ts';
 import { type DiskFaultEffect, DiskFaults, type DiskOperation } from './disk-faults.ts';
-import { type CrashChoice, DiskState, rootInode } from './disk-state.ts';
+import { DiskState, rootInode } from './disk-state.ts';
 import type { DiskStep, EntryLocation, InodeId, JournalEntry } from './journal.ts';
 import { normalized, partsOf } from './paths.ts';
 import { VirtualFile } from './virtual-file.ts';
@@ -260,10 +262,7 @@ export class VirtualDisk implements FileSystem, DiskAccess {
     this.alive('the disk');
     assert(timing !== undefined || extraMs === 0, 'only a disk with timers is slow');
     if (timing === undefined) await Promise.resolve();
-    else
-      await new Promise<void>(
-        (resolve) => void timing.timers.after(timing.delayMs(operation, bytes) + extraMs, resolve),
-      );
+    else await wait(timing.timers, timing.delayMs(operation, bytes) + extraMs);
     this.alive('the disk');
   }
 

@@ -3,6 +3,7 @@ import { type FileHandle, type FilePages, FileSystemError } from '@ottla/base';
 import type { DiskAccess } from './disk-access.ts';
 import { injected } from './disk-errors.ts';
 import type { FileState } from './file-state.ts';
+import { joined } from './growable-bytes.ts';
 import type { InodeId } from './journal.ts';
 
 interface Opened {
@@ -127,15 +128,4 @@ export class VirtualFile implements FileHandle {
       );
     }
   }
-}
-
-/** A copy, so that later changes of the caller's chunks have no effect. */
-function joined(chunks: readonly Uint8Array[]): Uint8Array {
-  const bytes = new Uint8Array(chunks.reduce((sum, chunk) => sum + chunk.length, 0));
-  let at = 0;
-  for (const chunk of chunks) {
-    bytes.set(chunk, at);
-    at += chunk.length;
-  }
-  return bytes;
 }

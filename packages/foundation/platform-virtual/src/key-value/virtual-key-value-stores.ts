@@ -13,6 +13,7 @@ import {
   KeyValueStoreError,
   type KeyValueStores,
   type Timers,
+  wait,
 } from '@ottla/base';
 import { ByteMap } from './byte-map.ts';
 
@@ -109,8 +110,7 @@ export class VirtualKeyValueStores implements KeyValueStores {
     return new VirtualStore(path, state, {
       isDead: () => this.dead,
       closed: () => void this.openPaths.delete(path),
-      fails: () => this.faults.failingBatches > 0 && this.faults.failingBatches-- > 0,
-      failingLeaves: () => this.faults.failingBatchLeaves,
+      faults: this.faults,
       wrote: (operations) => {
         if (this.record) this.written.push({ path, operations });
       },
@@ -122,9 +122,7 @@ export class VirtualKeyValueStores implements KeyValueStores {
   private pause(ms: number | undefined): Promise<void> | undefined {
     const timers = this.latency?.timers;
     if (ms === undefined || timers === undefined) return undefined;
-    return new Promise((resolve) => {
-      timers.after(ms, resolve);
-    });
+    return wait(timers, ms);
   }
 
   /** Cuts the power. The open stores fail. Of the batches after the last sync, the first `keep(count)` survive. */
@@ -148,8 +146,7 @@ export class VirtualKeyValueStores implements KeyValueStores {
 interface Owner {
   isDead(): boolean;
   closed(): void;
-  fails(): boolean;
-  failingLeaves(): KeyValueFaults['failingBatchLeaves'];
+  readonly faults: KeyValueFaults;
   wrote(operations: readonly KeyValueOperation[]): void;
   /** Resolves when a sync that begins at this moment is complete; undefined if syncs take no time. */
   syncs(): Promise<void> | undefined;
@@ -184,9 +181,10 @@ class VirtualStore implements KeyValueStore {
 
   async batch(operations: readonly KeyValueOperation[], options: { readonly sync: boolean }): Promise<void> {
     this.check();
-    const fails = this.owner.fails();
+    const { faults } = this.owner;
+    const fails = faults.failingBatches > 0 && faults.failingBatches-- > 0;
     const copy = operations.map(copyOf);
-    if (!fails || this.owner.failingLeaves() === 'everything') {
+    if (!fails || faults.failingBatchLeaves === 'everything') {
       this.state.seen.apply(copy);
       this.state.unsynced.push(copy);
       this.owner.wrote(copy);

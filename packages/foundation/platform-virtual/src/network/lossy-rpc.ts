@@ -14,6 +14,7 @@ import {
   type RpcStreamHandler,
   type Timer,
   type Timers,
+  wait,
 } from '@ottla/base';
 
 /** The faults of a connection, and what was written to it. */
@@ -109,7 +110,7 @@ export class LossyRpc {
   async #waitForDelay(from: string, to: string): Promise<void> {
     const delayMs = this.delayMs(from, to);
     const timers = this.#timers;
-    if (delayMs > 0 && timers !== undefined) await new Promise<void>((resolve) => void timers.after(delayMs, resolve));
+    if (delayMs > 0 && timers !== undefined) await wait(timers, delayMs);
   }
 
   #lossy(channel: RpcChannel, from: string, { host: to, silenceMsMax }: RpcChannelOptions): RpcChannel {

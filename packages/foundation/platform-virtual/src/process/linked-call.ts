@@ -32,10 +32,10 @@ class Inbox {
   }
 
   /** The receiver is still in its own call, so the messages follow later. */
-  resume(later: (task: () => void) => void): void {
+  resume(timers: Pick<Timers, 'after'>): void {
     this.#isPaused = false;
     if (this.#waiting.length === 0) return;
-    later(() => {
+    timers.after(0, () => {
       while (!this.#isPaused) {
         const event = this.#waiting.shift();
         if (event === undefined) return;
@@ -43,6 +43,17 @@ class Inbox {
       }
     });
   }
+}
+
+/** The stream as its owner sees it: a pause holds the messages back in the inbox, not in the network. */
+function pausing<Message>(stream: RpcStream<Message>, inbox: Inbox, timers: Pick<Timers, 'after'>): RpcStream<Message> {
+  return {
+    write: (message, released) => stream.write(message, released),
+    pause: () => inbox.pause(),
+    resume: () => inbox.resume(timers),
+    end: () => stream.end(),
+    abort: (error) => stream.abort(error),
+  };
 }
 
 /** The client's side. */
@@ -75,35 +86,18 @@ export class LinkedCall {
       this.#end();
       event();
     };
+    const inOrder = (event: () => void): void => arrive(() => this.#inbox.take(event));
     const stream = connect({
       message: (message) => {
-        arrive(() => {
-          this.#inbox.take(() => {
-            if (!this.#isOver) handler.message(message);
-          });
+        inOrder(() => {
+          if (!this.#isOver) handler.message(message);
         });
       },
-      drained: () => {
-        this.route.life.run(() => {
-          if (!this.#isOver) handler.drained();
-        });
-      },
-      ended: () => {
-        arrive(() => {
-          this.#inbox.take(() => {
-            last(() => {
-              handler.ended();
-            });
-          });
-        });
-      },
-      failed: (error) => {
-        arrive(() => {
-          last(() => {
-            handler.failed(error);
-          });
-        });
-      },
+      drained: this.route.life.call(() => {
+        if (!this.#isOver) handler.drained();
+      }),
+      ended: () => inOrder(() => last(() => handler.ended())),
+      failed: (error) => arrive(() => last(() => handler.failed(error))),
     });
     this.#abort = (error) => {
       stream.abort(error);
@@ -114,16 +108,7 @@ export class LinkedCall {
         this.#breakWith(new RpcError('deadlineExceeded', `no answer from ${this.route.to} in ${deadlineMs} ms`));
       });
     return {
-      write: (message, released) => stream.write(message, released),
-      pause: () => {
-        this.#inbox.pause();
-      },
-      resume: () => {
-        this.#inbox.resume((task) => timers.after(0, task));
-      },
-      end: () => {
-        stream.end();
-      },
+      ...pausing(stream, this.#inbox, timers),
       abort: (error) => {
         if (!this.#isOver) this.#end();
         stream.abort(error);
@@ -168,44 +153,22 @@ export function servedCall(
 ): RpcStreamHandler<unknown> {
   const inbox = new Inbox();
   let isOver = false;
-  const handler = serve({
-    write: (message, released) => stream.write(message, released),
-    pause: () => {
-      inbox.pause();
-    },
-    resume: () => {
-      inbox.resume((task) => timers.after(0, task));
-    },
-    end: () => {
-      stream.end();
-    },
-    abort: (error) => {
-      stream.abort(error);
-    },
-  });
+  const handler = serve(pausing(stream, inbox, timers));
+  const inOrder = (event: () => void): void => arrive(() => inbox.take(event));
+  const unlessOver = (event: () => void) => (): void => {
+    if (!isOver) event();
+  };
   return {
     message: (message, bufferRef) => {
       // The message may have to wait.
       bufferRef?.retain();
-      arrive(() => {
-        inbox.take(() => {
-          if (!isOver) handler.message(message, bufferRef);
-          bufferRef?.release();
-        });
+      inOrder(() => {
+        if (!isOver) handler.message(message, bufferRef);
+        bufferRef?.release();
       });
     },
-    drained: () => {
-      life.run(() => {
-        if (!isOver) handler.drained();
-      });
-    },
-    ended: () => {
-      arrive(() => {
-        inbox.take(() => {
-          if (!isOver) handler.ended();
-        });
-      });
-    },
+    drained: life.call(unlessOver(() => handler.drained())),
+    ended: () => inOrder(unlessOver(() => handler.ended())),
     failed: (error) => {
       arrive(() => {
         if (isOver) return;
@@ -213,10 +176,6 @@ export function servedCall(
         handler.failed(error);
       });
     },
-    closing: () => {
-      life.run(() => {
-        if (!isOver) handler.closing?.();
-      });
-    },
+    closing: life.call(unlessOver(() => handler.closing?.())),
   };
 }

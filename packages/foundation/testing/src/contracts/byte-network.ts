@@ -1,6 +1,7 @@
 /** The contract that every implementation of byte streams must satisfy. */
 import type { ByteConnection, ByteListener, ByteNetwork, ConnectionHandler } from '@ottla/base';
 import { describe, expect, it } from 'vitest';
+import { bytes, text } from './latin1.ts';
 
 /** A network under test. */
 export interface ByteNetworkSubject {
@@ -37,11 +38,11 @@ class RecordingHandler implements ConnectionHandler {
   }
 
   drained(): void {
-    this.note('drained', () => undefined);
+    this.note('drained');
   }
 
   ended(): void {
-    this.note('ended', () => undefined);
+    this.note('ended');
   }
 
   closed(error: Error | undefined): void {
@@ -69,10 +70,10 @@ class RecordingHandler implements ConnectionHandler {
     return result;
   }
 
-  private note(event: string, change: () => void): void {
+  private note(event: string, change?: () => void): void {
     if (this.inside) this.events.push(`${event} from inside a call`);
     this.events.push(event);
-    change();
+    change?.();
     this.check();
   }
 
@@ -88,24 +89,17 @@ interface Pair {
 }
 
 async function joined({ network, host, wait }: ByteNetworkSubject): Promise<Pair> {
-  const handlers: RecordingHandler[] = [];
-  const record = (connection: ByteConnection): RecordingHandler => {
+  const farSide = Promise.withResolvers<RecordingHandler>();
+  const nearSide = Promise.withResolvers<RecordingHandler>();
+  const recordFor = (side: typeof farSide) => (connection: ByteConnection) => {
     const handler = new RecordingHandler(connection);
-    handlers.push(handler);
+    side.resolve(handler);
     return handler;
   };
-  const { promise: farSide, resolve: accepted } = Promise.withResolvers<RecordingHandler>();
-  const listener = await wait(
-    network.listen({ host, port: 0 }, (connection) => {
-      const handler = record(connection);
-      accepted(handler);
-      return handler;
-    }),
-  );
-  const connection = await wait(network.connect({ ...listener.address, timeoutMs: 5000 }, record));
-  const far = await wait(farSide);
-  const near = handlers.find((handler) => handler.connection === connection);
-  if (near === undefined) throw new Error('the connection has no handler');
+  const listener = await wait(network.listen({ host, port: 0 }, recordFor(farSide)));
+  const connection = await wait(network.connect({ ...listener.address, timeoutMs: 5000 }, recordFor(nearSide)));
+  const [near, far] = await wait(Promise.all([nearSide.promise, farSide.promise]));
+  if (near.connection !== connection) throw new Error('the connection has no handler');
   return { near, far, listener };
 }
 
@@ -116,16 +110,20 @@ async function closeAll({ near, far, listener }: Pair, { wait }: ByteNetworkSubj
   await wait(listener.close());
 }
 
-const text = (bytes: Uint8Array): string => Array.from(bytes, (byte) => String.fromCharCode(byte)).join('');
-const bytes = (words: string): Uint8Array => Uint8Array.from(words, (letter) => letter.charCodeAt(0));
-
 /** Declares the contract tests for the network that `create` returns. */
 export function byteNetworkContract(create: () => ByteNetworkSubject): void {
-  describe('the contract of byte streams', () => {
-    it('bytes arrive in order, in both directions', async () => {
+  /** Declares a test with an open connection. Both ends must report that they are closed afterwards. */
+  const withPair = (name: string, check: (pair: Pair, subject: ByteNetworkSubject) => Promise<void> | void): void => {
+    it(name, async () => {
       const subject = create();
       const pair = await joined(subject);
+      await check(pair, subject);
+      await closeAll(pair, subject);
+    });
+  };
 
+  describe('the contract of byte streams', () => {
+    withPair('bytes arrive in order, in both directions', async (pair, subject) => {
       pair.near.act((end) => end.write([bytes('one '), bytes(''), bytes('two')]));
       pair.far.act((end) => end.write([bytes('back')]));
       await subject.wait(pair.far.until(() => pair.far.received.length === 7));
@@ -134,22 +132,15 @@ export function byteNetworkContract(create: () => ByteNetworkSubject): void {
       expect(text(pair.far.received)).toBe('one two');
       expect(text(pair.near.received)).toBe('back');
       expect(pair.near.plain).toBe(true);
-      await closeAll(pair, subject);
     });
 
-    it('both ends have the addresses of both ends', async () => {
-      const subject = create();
-      const pair = await joined(subject);
-
+    withPair('both ends have the addresses of both ends', (pair) => {
       expect(pair.near.connection.remote).toEqual(pair.listener.address);
       expect(pair.far.connection.local).toEqual(pair.listener.address);
       expect(pair.far.connection.remote).toEqual(pair.near.connection.local);
-      await closeAll(pair, subject);
     });
 
-    it('a writer is told to pause while the reader is paused, and no byte is lost', async () => {
-      const subject = create();
-      const pair = await joined(subject);
+    withPair('a writer is told to pause while the reader is paused, and no byte is lost', async (pair, subject) => {
       pair.far.connection.pause();
       const chunk = new Uint8Array(64 * 1024).fill(7);
       let written = 0;
@@ -167,12 +158,9 @@ export function byteNetworkContract(create: () => ByteNetworkSubject): void {
 
       expect(pair.near.connection.bufferedBytes).toBe(0);
       expect(pair.near.events.filter((event) => event.includes('inside'))).toEqual([]);
-      await closeAll(pair, subject);
     });
 
-    it('no data arrives while a reader is paused', async () => {
-      const subject = create();
-      const pair = await joined(subject);
+    withPair('no data arrives while a reader is paused', async (pair, subject) => {
       pair.far.connection.pause();
       pair.near.connection.write([bytes('wait')]);
       pair.far.connection.write([bytes('go')]);
@@ -181,30 +169,26 @@ export function byteNetworkContract(create: () => ByteNetworkSubject): void {
 
       pair.far.connection.resume();
       await subject.wait(pair.far.until(() => pair.far.received.length === 4));
-
-      await closeAll(pair, subject);
     });
 
-    it('a writer is notified once for each write when its chunks can be reused, in order', async () => {
-      const subject = create();
-      const pair = await joined(subject);
-      const taken: number[] = [];
+    withPair(
+      'a writer is notified once for each write when its chunks can be reused, in order',
+      async (pair, subject) => {
+        const taken: number[] = [];
 
-      for (const write of [1, 2, 3])
-        pair.near.connection.write([bytes('ab'), bytes('c')], () => {
-          taken.push(write);
-        });
-      await subject.wait(pair.far.until(() => pair.far.received.length === 9));
-      pair.far.connection.write([bytes('back')]);
-      await subject.wait(pair.near.until(() => pair.near.received.length === 4));
+        for (const write of [1, 2, 3])
+          pair.near.connection.write([bytes('ab'), bytes('c')], () => {
+            taken.push(write);
+          });
+        await subject.wait(pair.far.until(() => pair.far.received.length === 9));
+        pair.far.connection.write([bytes('back')]);
+        await subject.wait(pair.near.until(() => pair.near.received.length === 4));
 
-      expect(taken).toEqual([1, 2, 3]);
-      await closeAll(pair, subject);
-    });
+        expect(taken).toEqual([1, 2, 3]);
+      },
+    );
 
-    it('chunks for a slow reader are in use until the connection is closed', async () => {
-      const subject = create();
-      const pair = await joined(subject);
+    withPair('chunks for a slow reader are in use until the connection is closed', async (pair, subject) => {
       pair.far.connection.pause();
       let writes = 0;
       let taken = 0;
@@ -223,7 +207,6 @@ export function byteNetworkContract(create: () => ByteNetworkSubject): void {
         late += 1;
       });
       expect(late).toBe(1);
-      await closeAll(pair, subject);
     });
 
     it('an end that has ended still receives data', async () => {
@@ -282,20 +265,19 @@ export function byteNetworkContract(create: () => ByteNetworkSubject): void {
       await wait(second.close());
     });
 
-    it('connections remain open when their listener closes, and no new ones are accepted', async () => {
-      const subject = create();
-      const pair = await joined(subject);
-      await subject.wait(pair.listener.close());
+    withPair(
+      'connections remain open when their listener closes, and no new ones are accepted',
+      async (pair, subject) => {
+        await subject.wait(pair.listener.close());
 
-      const late = subject.network.connect(
-        { ...pair.listener.address, timeoutMs: 5000 },
-        (end) => new RecordingHandler(end),
-      );
-      await expect(subject.wait(late)).rejects.toMatchObject({ code: 'refused' });
-      pair.near.connection.write([bytes('still')]);
-      await subject.wait(pair.far.until(() => pair.far.received.length === 5));
-
-      await closeAll(pair, subject);
-    });
+        const late = subject.network.connect(
+          { ...pair.listener.address, timeoutMs: 5000 },
+          (end) => new RecordingHandler(end),
+        );
+        await expect(subject.wait(late)).rejects.toMatchObject({ code: 'refused' });
+        pair.near.connection.write([bytes('still')]);
+        await subject.wait(pair.far.until(() => pair.far.received.length === 5));
+      },
+    );
   });
 }

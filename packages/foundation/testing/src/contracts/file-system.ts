@@ -4,6 +4,7 @@
  */
 import type { FileHandle, FileSystem } from '@ottla/base';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { bytes, text } from './latin1.ts';
 
 /** A file system under test. */
 export interface FileSystemSubject {
@@ -12,9 +13,6 @@ export interface FileSystemSubject {
   readonly root: string;
   dispose(): Promise<void>;
 }
-
-const bytes = (words: string): Uint8Array => Uint8Array.from(words, (letter) => letter.charCodeAt(0));
-const text = (content: Uint8Array): string => Array.from(content, (byte) => String.fromCharCode(byte)).join('');
 
 /** Declares the contract tests for the file system that `create` returns. */
 export function fileSystemContract(create: () => Promise<FileSystemSubject>): void {

@@ -71,6 +71,15 @@ export function rpcContract(create: () => RpcSubject): void {
       return { first };
     }
 
+    /** Opens a call to a server that sends nothing, and writes one message. */
+    async function openSilentCall(method = echo) {
+      const { first } = await listenSilently();
+      const recorder = new EventRecorder();
+      const stream = channel.open(method, recorder);
+      stream.write(chunk);
+      return { recorder, stream, served: await subject.wait(first) };
+    }
+
     const responding: RpcServerHandler<Uint8Array, Uint8Array> = (stream) => ({
       message: (message) => void stream.write(message),
       drained: () => undefined,
@@ -170,11 +179,7 @@ export function rpcContract(create: () => RpcSubject): void {
     });
 
     it('the server is notified of a cancelled call, and the client gets nothing more', async () => {
-      const { first } = await listenSilently();
-      const recorder = new EventRecorder();
-      const stream = channel.open(echo, recorder);
-      stream.write(chunk);
-      const served = await subject.wait(first);
+      const { recorder, stream, served } = await openSilentCall();
       await subject.wait(served.received('message'));
 
       stream.abort(new RpcError('cancelled', 'no longer wanted'));
@@ -198,10 +203,7 @@ export function rpcContract(create: () => RpcSubject): void {
     });
 
     it('the response may arrive before the client has ended, and ends the call', async () => {
-      const { first } = await listenSilently();
-      const recorder = new EventRecorder();
-      channel.open(echo, recorder).write(chunk);
-      const served = await subject.wait(first);
+      const { recorder, served } = await openSilentCall();
       await subject.wait(served.received('message'));
 
       served.stream.write(Uint8Array.of(9));
@@ -256,10 +258,7 @@ export function rpcContract(create: () => RpcSubject): void {
     });
 
     it('uncopied messages arrive complete and in order, and each is released once', async () => {
-      const { first } = await listenSilently();
-      const recorder = new EventRecorder();
-      channel.open(uncopied, recorder).write(chunk);
-      const served = await subject.wait(first);
+      const { recorder, served } = await openSilentCall(uncopied);
       const released = [0, 0, 0];
       const { promise: allReleased, resolve: all } = Promise.withResolvers<void>();
 
@@ -281,11 +280,7 @@ export function rpcContract(create: () => RpcSubject): void {
     });
 
     it('an uncopied message to an ended call is released immediately', async () => {
-      const { first } = await listenSilently();
-      const recorder = new EventRecorder();
-      const stream = channel.open(uncopied, recorder);
-      stream.write(chunk);
-      const served = await subject.wait(first);
+      const { recorder, stream, served } = await openSilentCall(uncopied);
       served.stream.end();
       await subject.wait(recorder.received('ended'));
       let released = 0;
@@ -317,10 +312,7 @@ export function rpcContract(create: () => RpcSubject): void {
     });
 
     it('closing waits for open calls, and cancels them after the grace period', async () => {
-      const { first } = await listenSilently();
-      const recorder = new EventRecorder();
-      channel.open(echo, recorder).write(chunk);
-      const served = await subject.wait(first);
+      const { recorder, served } = await openSilentCall();
 
       await subject.wait(listener.close(50));
       await subject.wait(Promise.all([recorder.received('failed'), served.received('failed')]));
