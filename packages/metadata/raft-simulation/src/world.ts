@@ -187,12 +187,11 @@ export class World {
 
   #makeHosts(randomness: SeededRandomness, disks: Map<number, Disk>): readonly Host[] {
     const { voters, joiners, preVote, retainedEntries, appendBytesMax, snapshotChunkBytes } = this.swarm;
-    const initialVoters = Array.from({ length: voters }, (_, index) => index + 1);
     const all = Array.from({ length: voters + joiners + this.learnerIds.length }, (_, index) => index + 1);
     const bootstrap = this.#bootstrap;
     const rules: RaftRules = { ...raftRules, ...this.#plant?.rules };
     return all.map((id) => {
-      const disk = new Disk(initialVoters.includes(id) ? bootstrap : bootstrapSnapshot(emptyMembership));
+      const disk = new Disk(id <= voters ? bootstrap : bootstrapSnapshot(emptyMembership));
       disks.set(id, disk);
       const options = {
         electionTicks,

@@ -1,16 +1,10 @@
-export * from './checkers/history-checkers.ts';
+/** The checks that the suites with real processes share with the simulations. */
 export * from './checkers/linearizability/check-linearizability.ts';
 export * from './checkers/linearizability/check-revisions.ts';
 export * from './checkers/linearizability/key-call.ts';
 export * from './checkers/linearizability/recorder.ts';
-export type { HistoryChecker, Violation } from './checkers/violation.ts';
-export * from './history/history.ts';
-export * from './history/operations.ts';
 export { type KeyEvent, KeyHistory, keyNames, type SeenRecord } from './keys/history.ts';
 export { compareWithScan, continueKeys, recordedAppend } from './keys/operations.ts';
-export * from './limits.ts';
-export * from './plants/plants.ts';
 export { type Attempt, type JobData, QueueHistory } from './queues/history.ts';
-export * from './simulation.ts';
 export { TransferAudit } from './transfers/audit.ts';
 export { accountsTopic, Bank, type Booking, receiptsTopic, type TransferResult } from './transfers/bank.ts';

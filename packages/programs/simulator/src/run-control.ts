@@ -1,6 +1,8 @@
 /** Advances the virtual time of a run phase by phase, and collects its violations. */
+
+import { messageOf, wait } from '@ottla/base';
 import { VirtualTime } from '@ottla/testing';
-import type { Violation } from './checkers/violation.ts';
+import type { Report, Violation } from './checkers/violation.ts';
 import { clusterRecoverWithinMs, recoveryCheckMs, violationsMax } from './limits.ts';
 import { Timeline } from './trace/timeline.ts';
 
@@ -10,6 +12,13 @@ export interface RunOptions {
   readonly stopAtFirst?: boolean;
   /** Keep the whole timeline, for `--trace`. */
   readonly keepAll?: boolean;
+}
+
+/** What each kind of run returns, beside its own figures. */
+export interface RunOutcome {
+  readonly hash: string;
+  readonly violations: readonly Violation[];
+  readonly timeline: Timeline;
 }
 
 export class RunControl {
@@ -25,9 +34,26 @@ export class RunControl {
     this.timeline = new Timeline(() => this.time.elapsedMs, { keepAll });
   }
 
-  report(violation: Violation): void {
+  get outcome(): RunOutcome {
+    return { hash: this.timeline.hash, violations: this.violations, timeline: this.timeline };
+  }
+
+  /** Reports the result of a check, if that is a violation. */
+  report(violation: Violation | undefined): void {
+    if (violation === undefined) return;
     this.timeline.note('CHECK', `${violation.invariant}: ${violation.message}`);
     if (this.violations.length < violationsMax) this.violations.push(violation);
+  }
+
+  readonly violate: Report = (invariant, message) => this.report({ invariant, message });
+
+  /** Waits for all phases of a run. An error ends them, and is a violation. */
+  async play(phases: Promise<unknown>): Promise<void> {
+    try {
+      await phases;
+    } catch (error) {
+      this.violate('run', `the run broke off: ${messageOf(error)}`);
+    }
   }
 
   /** Lets virtual time pass. With `stopAtFirst`, it throws as soon as there is a violation. */
@@ -65,9 +91,7 @@ export class RunControl {
       throw new Error(findProblem());
   }
 
-  pause(delayMs: number): Promise<void> {
-    return new Promise((resolve) => void this.time.timers.after(delayMs, resolve));
-  }
+  readonly pause = (delayMs: number): Promise<void> => wait(this.time.timers, delayMs);
 
   #isDecidedAfterStep(): boolean {
     this.onStep?.();

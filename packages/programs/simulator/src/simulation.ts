@@ -6,24 +6,20 @@
  *   safety phase (faults) ─▶ end of faults ─▶ recovery (every producer gets acknowledgements) ─▶ drain ─▶ final read
  *     ─▶ power loss ─▶ final read again ─▶ checkers
  */
-import { assert, messageOf } from '@ottla/base';
+import { assert } from '@ottla/base';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import { createMemoryRpc } from '@ottla/rpc';
-import { createSeededRandomness, livingRpc, VirtualNetwork, type VirtualTime } from '@ottla/testing';
-import { checkRun } from './checkers/history-checkers.ts';
-import { minimumTraffic } from './checkers/traffic.ts';
-import type { Violation } from './checkers/violation.ts';
-import { History, indexOf, topicOf } from './history/history.ts';
 import {
-  drainMs,
-  finalReadWithinMs,
-  recoverWithinMs,
-  recoveryCheckMs,
-  sampleEveryMs,
-  startWithinMs,
-} from './limits.ts';
-import { RunControl, type RunOptions } from './run-control.ts';
-import type { Timeline } from './trace/timeline.ts';
+  createSeededRandomness,
+  livingRpc,
+  type SeededRandomness,
+  VirtualNetwork,
+  type VirtualTime,
+} from '@ottla/testing';
+import { checkRun } from './checkers/history-checkers.ts';
+import { History, indexOf, topicOf } from './history/history.ts';
+import { drainMs, finalReadWithinMs, recoverWithinMs, sampleEveryMs, startWithinMs } from './limits.ts';
+import { RunControl, type RunOptions, type RunOutcome } from './run-control.ts';
 import { Catalog } from './workload/catalog.ts';
 import { Clients } from './workload/clients.ts';
 import { readEverything } from './workload/final-reader.ts';
@@ -38,14 +34,12 @@ import { describeSwarm, drawSwarm, type Swarm } from './world/swarm.ts';
 
 /** The options of a run. */
 export interface SimulationOptions extends RunOptions {
-  readonly plant?: Plant;
+  readonly plant?: Plant | undefined;
 }
 
 /** The result of a run. */
-export interface SimulationResult {
+export interface SimulationResult extends RunOutcome {
   readonly seed: number;
-  readonly hash: string;
-  readonly violations: readonly Violation[];
   readonly virtualMs: number;
   readonly events: number;
   readonly sends: number;
@@ -53,7 +47,6 @@ export interface SimulationResult {
   readonly polledRecords: number;
   readonly starts: number;
   readonly faults: readonly string[];
-  readonly timeline: Timeline;
 }
 
 /** Runs one seed to its end. */
@@ -95,20 +88,15 @@ class Simulation {
       settings: nodeSettingsOf(this.#swarm),
       plant: options.plant,
       onError: ({ event, text }) => {
-        if (this.#swarm.faults.length === 0)
-          this.#control.report({ invariant: 'error-without-fault', message: `${event} ${text}` });
+        if (this.#swarm.faults.length === 0) this.#control.violate('error-without-fault', `${event} ${text}`);
       },
     });
-    this.#sampler = new Sampler((violation) => {
-      this.#control.report(violation);
-    });
+    this.#sampler = new Sampler(this.#control.violate);
     this.#supervisor = new Supervisor({
       machine: this.#machine,
       sampler: this.#sampler,
-      pause: (delayMs) => this.#control.pause(delayMs),
-      clearFaults: () => {
-        this.#nemesis.clearDisk();
-      },
+      pause: this.#control.pause,
+      clearFaults: () => this.#nemesis.clearDisk(),
     });
     this.#context = {
       history: this.#history,
@@ -131,29 +119,31 @@ class Simulation {
       supervisor: this.#supervisor,
       sampler: this.#sampler,
       network,
-      time,
+      control: this.#control,
       history: this.#history,
-      timeline,
       randomness: chance.stream('nemesis'),
       swarm: this.#swarm,
       clients: () => this.#clients.hosts,
-      killClient: (name) => {
-        this.#clients.replace(name);
-      },
+      killClient: (name) => this.#clients.replace(name),
       isOver: () => this.#isSafetyOver,
-      pause: (delayMs) => this.#control.pause(delayMs),
     });
   }
 
   async run(): Promise<SimulationResult> {
     this.#control.timeline.note('world', `seed ${this.#seed}: ${describeSwarm(this.#swarm)}`);
-    try {
-      await this.#play();
-    } catch (error) {
-      this.#control.report({ invariant: 'run', message: `the run broke off: ${messageOf(error)}` });
-    }
+    await this.#control.play(this.#play());
     for (const violation of checkRun(this.#history)) this.#control.report(violation);
-    return this.#result();
+    return {
+      seed: this.#seed,
+      ...this.#control.outcome,
+      virtualMs: this.#control.time.elapsedMs,
+      events: this.#control.timeline.count,
+      sends: this.#history.sends.length,
+      acknowledgedRecords: this.#history.acknowledgedRecords,
+      polledRecords: this.#history.polledRecords,
+      starts: this.#machine.starts,
+      faults: this.#swarm.faults,
+    };
   }
 
   async #play(): Promise<void> {
@@ -186,26 +176,13 @@ class Simulation {
       this.#machine.kill();
       await this.#control.within(startWithinMs, 'start', this.#supervisor.up());
     }
-    const before = this.#clients.acknowledged();
-    if (await this.#control.until(recoverWithinMs, recoveryCheckMs, () => this.#isServed(before))) return;
-    const message = `not every client is served ${recoverWithinMs} ms after the last fault`;
-    this.#control.report({ invariant: 'liveness', message });
-  }
-
-  /** Whether each running producer has more acknowledgements than in `before`, and the whole run had enough traffic. */
-  #isServed(before: ReadonlyMap<string, number>): boolean {
-    const now = this.#clients.acknowledged();
-    const isEach = [...before].every(([name, count]) => (now.get(name) ?? 0) > count);
-    return isEach && minimumTraffic.check(this.#history).length === 0;
+    await this.#clients.untilServed(this.#control, recoverWithinMs);
   }
 
   async #readAll(): Promise<void> {
     this.#history.finalReads += 1;
-    await this.#control.within(
-      finalReadWithinMs,
-      'final read',
-      readEverything(this.#context, this.#history.finalReads),
-    );
+    const { finalReads } = this.#history;
+    await this.#control.within(finalReadWithinMs, 'final read', readEverything(this.#context, finalReads));
   }
 
   #sample(): void {
@@ -215,32 +192,9 @@ class Simulation {
       if (this.#phase !== 'over') this.#sample();
     });
   }
-
-  #result(): SimulationResult {
-    const { sends, polls } = this.#history;
-    const acknowledged = sends.filter(({ outcome }) => outcome === 'ok');
-    const { time, timeline, violations } = this.#control;
-    return {
-      seed: this.#seed,
-      hash: timeline.hash,
-      violations,
-      virtualMs: time.elapsedMs,
-      events: timeline.count,
-      sends: sends.length,
-      acknowledgedRecords: acknowledged.reduce((sum, { values }) => sum + values.length, 0),
-      polledRecords: polls.reduce((sum, { records }) => sum + records.length, 0),
-      starts: this.#machine.starts,
-      faults: this.#swarm.faults,
-      timeline,
-    };
-  }
 }
 
-function networkOf(
-  time: VirtualTime,
-  swarm: Swarm,
-  randomness: ReturnType<typeof createSeededRandomness>,
-): VirtualNetwork {
+function networkOf(time: VirtualTime, swarm: Swarm, randomness: SeededRandomness): VirtualNetwork {
   const delays = randomness.stream('delays');
   const [least, most] = swarm.wireMs;
   return new VirtualNetwork({

@@ -1,6 +1,7 @@
 /** Small histories written by hand, for tests of the checkers. */
 import { noTopicId } from '@ottla/base';
-import { History, type PolledRecord, type SendOperation } from '../src/index.ts';
+import { History } from '../src/history/history.ts';
+import type { PolledRecord, SendOperation } from '../src/history/operations.ts';
 
 export const key = 'topic/0';
 

@@ -4,7 +4,8 @@
  */
 import { withSeeds } from '@ottla/testing';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { plants, simulate } from '../src/index.ts';
+import { plants } from '../src/plants/plants.ts';
+import { simulate } from '../src/simulation.ts';
 
 /** Seeds that have found a bug. Each remains in this list. */
 const pinnedSeeds: readonly number[] = [3, 5, 25];

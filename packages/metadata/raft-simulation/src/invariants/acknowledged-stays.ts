@@ -26,7 +26,6 @@ export function acknowledgedStays(wiped: ReadonlySet<number>): Invariant {
       violated(name, `${host.id} has confirmed ${before.match}; its disk ends at ${lastOf(host.disk.synced)}`);
   };
   return {
-    name,
     stepped: check,
     sent: (host, message) => {
       if (message.kind !== 'appendAccepted') return;

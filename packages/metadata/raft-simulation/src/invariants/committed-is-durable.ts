@@ -8,7 +8,6 @@ import { type Invariant, violated } from './invariant.ts';
 
 export function committedIsDurable(disks: ReadonlyMap<number, Disk>, wiped: ReadonlySet<number>): Invariant {
   return {
-    name: 'committed-is-durable',
     stepped: (host, before, after, membership) => {
       if (after.role !== 'leader' && before.role !== 'leader') return;
       if (after.commit <= before.commit || after.term !== before.term) return;

@@ -4,7 +4,6 @@ import { type Invariant, violated } from './invariant.ts';
 export function electionSafety(): Invariant {
   const leaders = new Map<number, number>();
   return {
-    name: 'election-safety',
     stepped: (host, _before, { role, term }) => {
       if (role !== 'leader') return;
       const leader = leaders.get(term);

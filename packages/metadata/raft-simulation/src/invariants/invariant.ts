@@ -3,7 +3,6 @@ import type { Entry, Membership, Message, RaftStatus, Ready, Snapshot } from '@o
 import type { Host } from '../hosts/host.ts';
 
 export interface Invariant {
-  readonly name: string;
   /** The outputs of a turn, before the write reaches the disk. */
   took?(host: Host, ready: Ready): void;
   sent?(host: Host, message: Message): void;

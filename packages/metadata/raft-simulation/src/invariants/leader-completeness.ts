@@ -6,7 +6,6 @@ export function leaderCompleteness(): Invariant {
   // By index. `entry` is the term of the entry, and `at` is the lowest term in which a node has applied it.
   const committed = new Map<number, { entry: number; at: number }>();
   return {
-    name: 'leader-completeness',
     applied: (host, entry) => {
       const { term } = host.node.status();
       const known = committed.get(entry.index);

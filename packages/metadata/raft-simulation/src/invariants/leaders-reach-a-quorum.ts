@@ -10,7 +10,6 @@ export function leadersReachAQuorum(electionTicks: number): Invariant {
   const heardAt = new Map<string, number>();
   const ledSince = new Map<number, { term: number; at: number; members: string }>();
   return {
-    name: 'leaders-reach-a-quorum',
     received: (host, { from }) => void heardAt.set(`${host.id} ${from}`, ticks.get(host.id) ?? 0),
     ticked: (host) => {
       const now = (ticks.get(host.id) ?? 0) + 1;

@@ -7,7 +7,6 @@ const ofElections = new Set<Message['kind']>(['preVote', 'preVoteReply', 'vote',
 
 export function learnersNeverVote(learnerIds: readonly number[]): Invariant {
   return {
-    name,
     stepped: (host, _before, { role }) => {
       if (role !== 'follower' && learnerIds.includes(host.id)) violated(name, `learner ${host.id} is ${role}`);
     },

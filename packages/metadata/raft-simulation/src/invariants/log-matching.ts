@@ -8,7 +8,6 @@ import { type Invariant, violated } from './invariant.ts';
 export function logMatching(): Invariant {
   const entryTexts = new Map<string, string>();
   return {
-    name: 'log-matching',
     took: (host, { write }) => {
       const first = write?.entries[0];
       if (write === undefined || first === undefined) return;

@@ -5,7 +5,6 @@ import { type Invariant, violated } from './invariant.ts';
 
 export function neverBack(): Invariant {
   return {
-    name: 'never-back',
     stepped: (host, before, after) => {
       for (const value of ['term', 'commit', 'applying'] as const)
         if (after[value] < before[value])

@@ -9,7 +9,6 @@ const name = 'one-change-at-a-time';
 
 export function oneChangeAtATime(): Invariant {
   return {
-    name,
     stepped: (host, before, after) => {
       const { role, term, membership } = after;
       if (before.role !== 'leader' || role !== 'leader' || before.term !== term) return;

@@ -23,7 +23,6 @@ export function preVotesAreEarned(electionTicks: number): Invariant {
     return isHeard && silent < electionTicks - 1 ? `it had contact to leader ${leader} ${silent} ticks ago` : undefined;
   };
   return {
-    name,
     started: (host) => {
       heard.delete(host.id);
       for (const key of reasons.keys()) if (key.startsWith(`${host.id} `)) reasons.delete(key);

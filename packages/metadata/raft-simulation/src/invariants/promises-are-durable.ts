@@ -16,7 +16,6 @@ export function promisesAreDurable(): Invariant {
     votes.set(`${id} ${term}`, candidate);
   };
   return {
-    name,
     started: (host) => syncedEnd.set(host.id, 0),
     sent: (host, message) => {
       const { hardState, snapshot, entries } = host.disk.synced;

@@ -16,7 +16,6 @@ export function stateMachineSafety(): Invariant {
     map.set(index, text);
   };
   return {
-    name: 'state-machine-safety',
     started: (host) => highest.set(host.id, host.appliedIndex),
     applied: (host, entry) => {
       compare(applied, entry.index, `${entry.term} ${entryText(entry)}`, host.id);

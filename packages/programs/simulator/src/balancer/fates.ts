@@ -1,10 +1,11 @@
 /** Picks a *fate* for random machines: they die, stay away, join, fill up or are cordoned. Only the balancer moves replicas. */
 import type { BrokerId, PartitionIndex } from '@ottla/base';
-import { completeReplicas, type MetadataCommand, type MetadataImage } from '@ottla/metadata-core';
+import { completeReplicas, type MetadataCommand } from '@ottla/metadata-core';
 import { foundersCount, type Member } from '../cluster/cluster.ts';
 import type { MembershipOptions } from '../cluster/membership.ts';
 import { StrandedPartitions } from '../cluster/stranded-partitions.ts';
 import { minInsyncReplicas } from '../workload/topic-configs.ts';
+import { newestMetadata } from '../world/machine.ts';
 
 /** The `balancer.broker.away.ms` setting of the runs: how long a broker may be away before its replicas are replaced. */
 export const awayMs = 1500;
@@ -92,7 +93,7 @@ export class Fates {
    * `min.insync.replicas=2` promises only two copies (docs/operations/durability.md), so a partition survives one loss at a time.
    */
   #isDispensable(member: Member): boolean {
-    const image = newestImage(this.#options.cluster.all);
+    const image = newestMetadata(this.#options.cluster.all)?.image();
     if (image === undefined) return false;
     const isDead = (id: number): boolean => this.#dead.some((dead) => dead.id === id);
     const survives = (complete: readonly number[]): boolean =>
@@ -167,20 +168,4 @@ export async function submitted(
     if (result?.kind === 'committed') return;
     await pause(repeatMs);
   }
-}
-
-/** The metadata service of the running node that has applied the most changes. */
-export function newestMetadata(
-  members: readonly Member[],
-): NonNullable<Member['machine']['node']>['metadata'] | undefined {
-  let newest: ReturnType<typeof newestMetadata>;
-  for (const { machine } of members) {
-    const metadata = machine.node?.metadata;
-    if (metadata !== undefined && metadata.position() > (newest?.position() ?? -1)) newest = metadata;
-  }
-  return newest;
-}
-
-function newestImage(members: readonly Member[]): MetadataImage | undefined {
-  return newestMetadata(members)?.image();
 }

@@ -14,7 +14,8 @@ import type { Member } from '../cluster/cluster.ts';
 import type { ClusterInvariant, ClusterView } from '../cluster/invariants/cluster-invariant.ts';
 import type { Step } from '../cluster/steps.ts';
 import { clusterSampleEveryMs, fullVolumeHandOverMs } from '../limits.ts';
-import { awayMs, newestMetadata } from './fates.ts';
+import { newestMetadata } from '../world/machine.ts';
+import { awayMs } from './fates.ts';
 
 export class NoHarm implements ClusterInvariant {
   /** The number of moves that have begun. */
@@ -86,10 +87,7 @@ export class NoHarm implements ClusterInvariant {
       if (![leader, ...(reassignment?.adding ?? [])].every((id) => isActive(image.brokers.get(id))))
         this.#countedMoves.delete(key);
     if (this.#countedMoves.size > this.#movesMax)
-      view.report({
-        invariant: 'few-moves',
-        message: `${this.#countedMoves.size} moves run: ${[...this.#countedMoves.keys()].join(', ')}`,
-      });
+      view.report('few-moves', `${this.#countedMoves.size} moves run: ${[...this.#countedMoves.keys()].join(', ')}`);
   }
 
   #noteLost(nowMs: number): void {
@@ -104,7 +102,7 @@ export class NoHarm implements ClusterInvariant {
     view: ClusterView,
   ): void {
     const key = `${topicName}-${index}`;
-    const violate = (invariant: string, what: string): void => view.report({ invariant, message: `${key}: ${what}` });
+    const violate = (invariant: string, what: string): void => view.report(invariant, `${key}: ${what}`);
     if (after?.reassignment === undefined) this.#countedMoves.delete(key);
     else if (this.#countedMoves.has(key)) this.#countedMoves.set(key, after);
     if (before === undefined || after === undefined) return;

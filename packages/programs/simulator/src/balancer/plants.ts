@@ -18,6 +18,7 @@ function plannerWithInput(change: (input: BalancerInput) => Partial<BalancerInpu
 export const balancerPlants: readonly ClusterPlant[] = [
   {
     name: 'hasty-repair',
+    seed: 1,
     mistake: 'A broker counts as lost as soon as it is out of service (FAULT-303).',
     swarm: {},
     planner: plannerWithInput(({ observed }) => ({
@@ -26,30 +27,35 @@ export const balancerPlants: readonly ClusterPlant[] = [
   },
   {
     name: 'missed-loss',
+    seed: 1,
     mistake: 'The loss of a broker is never noticed (FAULT-312).',
     swarm: {},
     planner: plannerWithInput(({ observed }) => ({ observed: { ...observed, awayMsOf: () => 0 } })),
   },
   {
     name: 'unlimited-moves',
+    seed: 1,
     mistake: 'All moves of a plan begin at once.',
     swarm: {},
     planner: plannerWithInput(({ settings }) => ({ settings: { ...settings, movesMax: 100 } })),
   },
   {
     name: 'manual-placement-ignored',
+    seed: 1,
     mistake: 'Partitions that were placed by hand are moved like all others.',
     swarm: {},
     planner: plannerWithInput(({ image }) => ({ image: withoutManualPlacement(image) })),
   },
   {
     name: 'disks-ignored',
+    seed: 1,
     mistake: 'A full volume is neither relieved nor named.',
     swarm: {},
     planner: plannerWithInput(({ settings }) => ({ settings: { ...settings, diskPercentMax: 100 } })),
   },
   {
     name: 'restless-balancer',
+    seed: 1,
     mistake: 'Any difference between two brokers causes a move (FAULT-302).',
     swarm: {},
     *planner(input) {
@@ -59,6 +65,7 @@ export const balancerPlants: readonly ClusterPlant[] = [
   },
   {
     name: 'late-move',
+    seed: 1,
     mistake: 'A balancer that has come to rest begins a needless move every few seconds (FAULT-302).',
     swarm: {},
     *planner(input) {
@@ -70,6 +77,7 @@ export const balancerPlants: readonly ClusterPlant[] = [
   {
     ...noHandOver,
     name: 'careless-hand-over',
+    seed: 20,
     mistake: 'A leader gives up its replica while it alone has records that it has acknowledged with acks=1.',
     swarm: undisturbed,
   },
@@ -93,15 +101,3 @@ function needlessMove({ topics, topicIds, brokers }: MetadataImage): readonly Re
   const replicas: BrokerId[] = [...state.replicas.slice(1), other.id];
   return [{ topic: 'topic-1', partition: 0, replicas, reason: 'bytes' }];
 }
-
-/** A seed that finds each planted bug. */
-export const balancerFindingSeeds: ReadonlyMap<string, number> = new Map([
-  ['hasty-repair', 1],
-  ['missed-loss', 1],
-  ['unlimited-moves', 1],
-  ['manual-placement-ignored', 1],
-  ['disks-ignored', 1],
-  ['restless-balancer', 1],
-  ['late-move', 1],
-  ['careless-hand-over', 20],
-]);

@@ -5,17 +5,16 @@
  */
 import type { BalancerStatus } from '@ottla/metadata-core';
 import type { SeededRandomness } from '@ottla/testing';
-import type { Violation } from '../checkers/violation.ts';
 import type { Member } from '../cluster/cluster.ts';
 import type { ClusterExtension } from '../cluster/extension.ts';
 import type { ClusterView } from '../cluster/invariants/cluster-invariant.ts';
 import type { MembershipOptions } from '../cluster/membership.ts';
 import type { Step } from '../cluster/steps.ts';
 import type { ClusterSwarm } from '../cluster/swarm.ts';
-import type { PartitionKey } from '../history/operations.ts';
 import { clusterRecoverWithinMs, clusterSampleEveryMs, recoveryCheckMs } from '../limits.ts';
 import type { RunControl } from '../run-control.ts';
-import { awayMs, brokerConfig, Fates, newestMetadata, submitted } from './fates.ts';
+import { newestMetadata } from '../world/machine.ts';
+import { awayMs, brokerConfig, Fates, submitted } from './fates.ts';
 import { NoHarm } from './no-harm.ts';
 
 const intervalMs = 400;
@@ -38,8 +37,6 @@ export const undisturbed: Partial<ClusterSwarm> = {
 };
 
 export class BalancerWorkload implements ClusterExtension {
-  readonly topics: ReadonlyMap<string, number> = new Map();
-  readonly keys: readonly PartitionKey[] = [];
   readonly #chance: SeededRandomness;
   readonly #movesMax: number;
   readonly #isDisturbed: boolean;
@@ -90,8 +87,6 @@ export class BalancerWorkload implements ClusterExtension {
     };
   }
 
-  start(): void {}
-
   /** Runs during the faults: lets machines die, leave, join and fill up (`Fates`), and starts to check the moves (`NoHarm`). */
   operate(options: MembershipOptions, nowMs: () => number): Promise<void> {
     this.#options = options;
@@ -109,8 +104,6 @@ export class BalancerWorkload implements ClusterExtension {
     this.#noHarm?.stepped(member, step);
   }
 
-  healed(): void {}
-
   /** Waits for full replication, fills one volume to 86%, and checks that the balancer relieves or reports it and then stops moving. */
   async settle(control: RunControl, view: ClusterView): Promise<void> {
     const [options, noHarm] = [this.#options, this.#noHarm];
@@ -125,7 +118,7 @@ export class BalancerWorkload implements ClusterExtension {
     const waitUntilSolved = async (invariant: string, problemOf: () => string | undefined): Promise<void> => {
       const isReached = (): boolean => problemOf() === undefined;
       if (!(await control.until(clusterRecoverWithinMs, recoveryCheckMs, isReached)))
-        control.report({ invariant, message: `${problemOf()}; the balancer says: ${statusOf(members)?.summary}` });
+        control.violate(invariant, `${problemOf()}; the balancer says: ${statusOf(members)?.summary}`);
     };
     await waitUntilSolved('fully-replicated', () => findUnderReplicated(members));
     const { machine, host } = options.chance.pick(members);
@@ -137,22 +130,13 @@ export class BalancerWorkload implements ClusterExtension {
     const isDiskReported = statusOf(members)?.obstacles.some(({ reason }) => reason === 'disk') === true;
     const percent = (100 * machine.disk.usedBytes) / machine.disk.capacityBytes;
     if (percent > 0) view.history.tally.add(isDiskReported ? 'full disk named' : 'full disk relieved');
-    if (percent > 80 && !isDiskReported)
-      control.report({ invariant: 'disks-relieved', message: `${host} is ${percent} % full` });
+    if (percent > 80 && !isDiskReported) control.violate('disks-relieved', `${host} is ${percent} % full`);
     // Pause the balancer. Otherwise the power losses that follow would begin new moves while the replicas are compared.
     await control.within(
       clusterRecoverWithinMs,
       'pause',
       submitted(options, brokerConfig('', 'balancer.paused', 'true')),
     );
-  }
-
-  readAll(): Promise<void> {
-    return Promise.resolve();
-  }
-
-  check(): readonly Violation[] {
-    return [];
   }
 }
 
@@ -198,8 +182,7 @@ class RestWatcher {
   problem(control: RunControl): string | undefined {
     const disks = this.#members.map(({ machine }) => machine.disk.usedBytes).join();
     const hasMoved = this.#noHarm.begun > this.#lastMoveCount;
-    if (hasMoved && this.#isResting)
-      control.report({ invariant: 'INV-BALANCE-2', message: 'a move has begun at rest' });
+    if (hasMoved && this.#isResting) control.violate('INV-BALANCE-2', 'a move has begun at rest');
     if (hasMoved || disks !== this.#lastDiskUsage) this.#changedMs = this.#nowMs();
     [this.#lastDiskUsage, this.#lastMoveCount] = [disks, this.#noHarm.begun];
     const calmMs = this.#nowMs() - this.#changedMs;

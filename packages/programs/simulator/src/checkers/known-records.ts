@@ -1,6 +1,6 @@
 /** Facts of a history about each partition, which several rules use. It checks nothing. */
 import type { History } from '../history/history.ts';
-import type { PartitionKey, SendOperation } from '../history/operations.ts';
+import type { PartitionKey, PolledRecord, SendOperation } from '../history/operations.ts';
 
 /** A value at an offset, and the client that reported it. */
 export interface LocatedRecord {
@@ -27,6 +27,17 @@ export function* locatedRecordsOf(history: History): Generator<readonly [key: Pa
 export function isPromised(history: History, send: SendOperation): boolean {
   if (send.outcome !== 'ok' || send.acks === 'none') return false;
   return send.acks === 'all' || !history.disturbed;
+}
+
+/** The acknowledged records that must still exist: neither their topic nor they themselves were deleted. */
+export function* promisedRecords(history: History): Generator<PolledRecord & { readonly key: PartitionKey }> {
+  const starts = logStarts(history);
+  for (const send of history.sends) {
+    const { key, baseOffset, values } = send;
+    if (!isPromised(history, send) || baseOffset === undefined || !history.isAlive(key)) continue;
+    for (const [index, value] of values.entries())
+      if (baseOffset + index >= (starts.get(key) ?? 0)) yield { key, offset: baseOffset + index, value };
+  }
 }
 
 /** The highest log start in all responses about a partition. */

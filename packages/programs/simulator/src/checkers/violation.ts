@@ -1,5 +1,3 @@
-import type { History } from '../history/history.ts';
-
 /** A violation of an invariant. */
 export interface Violation {
   /** The name of the rule, for example `lost-write`. */
@@ -7,10 +5,5 @@ export interface Violation {
   readonly message: string;
 }
 
-/** Checks one rule on the history of the clients. */
-export interface HistoryChecker {
-  readonly invariant: string;
-  /** The rule as one sentence. */
-  readonly rule: string;
-  check(history: History): readonly Violation[];
-}
+/** Reports a violation. */
+export type Report = (invariant: string, message: string) => void;

@@ -4,7 +4,9 @@
  * build on this class, except `scale`.
  */
 
+import { silentLogger } from '@ottla/base';
 import { emptyImage, type MetadataImage } from '@ottla/metadata-core';
+import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import { replicationRules } from '@ottla/replication';
 import { createMemoryRpc, unaryCall } from '@ottla/rpc';
 import {
@@ -15,9 +17,18 @@ import {
   type SeededRandomness,
   type VirtualNetwork,
 } from '@ottla/testing';
-import { diskHangTimeoutMs, groupSessionMs } from '../limits.ts';
+import { diskHangTimeoutMs } from '../limits.ts';
 import type { RunControl } from '../run-control.ts';
-import { type BucketOfProcess, grpcPort, kafkaPort, Machine, type MachineOptions } from '../world/machine.ts';
+import type { SdkOptions } from '../workload/surroundings.ts';
+import {
+  type BucketOfProcess,
+  grpcPort,
+  Machine,
+  type MachineOptions,
+  newestMetadata,
+  peerPort,
+} from '../world/machine.ts';
+import { commonSettingsOf } from '../world/node-settings.ts';
 import type { Plant } from '../world/plant.ts';
 import { Supervisor } from '../world/supervisor.ts';
 import { type Step, stepOfEvent, watchedRules } from './steps.ts';
@@ -26,7 +37,6 @@ import type { ClusterSwarm } from './swarm.ts';
 /** The nodes that bootstrap the cluster. A further one can join them. */
 export const foundersCount = 3;
 const firstMetadataNode = 10;
-const peerPort = 9094;
 
 export interface ClusterOptions {
   readonly control: RunControl;
@@ -155,8 +165,15 @@ export class Cluster {
 
   /** The newest metadata of any running node. */
   get image(): MetadataImage {
-    const running = this.members.flatMap(({ machine }) => machine.node?.metadata ?? []);
-    return running.sort((one, other) => other.position() - one.position())[0]?.image() ?? emptyImage;
+    return newestMetadata(this.members)?.image() ?? emptyImage;
+  }
+
+  /** The ports of a client of the SDK on this host. Its timers and calls stop when `life`, its simulated process, ends. */
+  clientPlatform(host: string, randomness: SeededRandomness, life?: Life): SdkOptions['platform'] {
+    const { clock, timers } = this.#options.control.time;
+    const rpc = this.links.of(host, life ?? clientLife);
+    const tools = { compression: createNodeCompression(), crc32c: nodeCrc32c, logger: silentLogger };
+    return { clock, timers: life?.timers(timers) ?? timers, rpc, randomness, ...tools };
   }
 
   /** Starts all machines that are down. Each of them may wait for the others. */
@@ -184,11 +201,6 @@ export class Cluster {
     return () => {
       this.#slow.delete(`${from} ${to}`);
     };
-  }
-
-  /** Breaks all connections between two hosts. New ones can be made. */
-  reset(left: string, right: string): void {
-    this.links.reset(left, right);
   }
 
   /** Ends all faults of the network. */
@@ -233,19 +245,9 @@ export class Cluster {
         stepped(stepOfEvent(event));
       },
     });
-    const clearFaults = (): void => {
-      machine.disk.faults.clear();
-      machine.disk.capacityBytes = Number.POSITIVE_INFINITY;
-    };
-    const supervisor = new Supervisor({ machine, pause: (delayMs) => control.pause(delayMs), clearFaults });
-    const member: Member = {
-      id,
-      host,
-      hostId: swarm.hostIds?.[id] ?? id,
-      peerAddress: `${host}:${peerPort}`,
-      machine,
-      supervisor,
-    };
+    const supervisor = new Supervisor({ machine, pause: control.pause, clearFaults: () => machine.clearDiskFaults() });
+    const hostId = swarm.hostIds?.[id] ?? id;
+    const member: Member = { id, host, hostId, peerAddress: `${host}:${peerPort}`, machine, supervisor };
     return member;
   }
 }
@@ -291,24 +293,13 @@ function settingsOf(id: number, options: ClusterOptions): ReadonlyMap<string, st
     ['cluster.id', 'simulated-cluster'],
     ['metadata.nodes', founders.join()],
     ['host', hostOf(id, options)],
-    ['kafka.port', String(kafkaPort)],
-    ['grpc.port', String(grpcPort)],
-    ['peer.port', String(peerPort)],
-    ['http.port', '9095'],
-    ['log.segment.bytes', String(swarm.segmentBytes)],
-    ['log.index.interval.bytes', '512'],
-    ['log.flush.policy', swarm.flushPolicy],
-    ['log.journal.bytes', String(swarm.journalBytes)],
+    ...commonSettingsOf(swarm),
     ['broker.session.timeout.ms', String(swarm.sessionTimeoutMs)],
     ['broker.heartbeat.interval.ms', '500'],
     ['replica.lag.time.max.ms', String(swarm.replicaLagMs)],
     // The fault `wall-jump` moves the true time, also for the clients.
     ['clock.jump.wait.ms', '0'],
     ['disk.hang.timeout.ms', String(swarm.faults.includes('hung-disk') ? diskHangTimeoutMs : 0)],
-    ['offsets.topic.num.partitions', '1'],
-    ['group.min.session.timeout.ms', String(groupSessionMs)],
-    ['group.consumer.session.timeout.ms', String(groupSessionMs)],
-    ['group.consumer.heartbeat.interval.ms', String(groupSessionMs / 4)],
     ...Object.entries(swarm.settings ?? {}),
     ...(isBroker ? Object.entries(swarm.brokerSettings ?? {}) : []),
   ]);

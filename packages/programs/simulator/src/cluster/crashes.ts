@@ -53,14 +53,11 @@ export class Crashes {
    */
   async stop(member: Member, restartWithinMs?: number): Promise<void> {
     if (this.#options.swarm.flushPolicy === 'os' && !this.#hasCopies(member)) return;
-    await this.#restart(
-      member,
-      async () => {
-        member.machine.resume();
-        await member.machine.stop();
-      },
-      restartWithinMs,
-    );
+    const stop = async (): Promise<void> => {
+      member.machine.resume();
+      await member.machine.stop();
+    };
+    await this.#restart(member, stop, restartWithinMs);
   }
 
   /** Stops and starts one node after another, as for an upgrade. */
@@ -86,18 +83,10 @@ export class Crashes {
   #crash(member: Member, down: () => void, restartWithinMs?: number): void {
     if (this.#options.swarm.flushPolicy === 'os' && !this.#hasCopies(member)) return;
     if (this.#restarts.has(member)) down();
-    else
-      void this.#restart(
-        member,
-        async () => {
-          down();
-          await Promise.resolve();
-        },
-        restartWithinMs,
-      );
+    else void this.#restart(member, down, restartWithinMs);
   }
 
-  #restart(member: Member, down: () => Promise<unknown>, withinMs?: number): Promise<void> {
+  #restart(member: Member, down: () => unknown, withinMs?: number): Promise<void> {
     const { chance, pause } = this.#options;
     const runningRestart = this.#restarts.get(member);
     if (runningRestart !== undefined) return runningRestart;

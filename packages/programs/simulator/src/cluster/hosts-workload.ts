@@ -5,8 +5,6 @@
 
 import { type BrokerId, succeeded } from '@ottla/base';
 import type { SeededRandomness } from '@ottla/testing';
-import type { Violation } from '../checkers/violation.ts';
-import type { PartitionKey } from '../history/operations.ts';
 import { clusterRecoverWithinMs } from '../limits.ts';
 import type { RunControl } from '../run-control.ts';
 import { foundersCount, type Link, type Member } from './cluster.ts';
@@ -23,8 +21,6 @@ const pauseMsMax = 600;
 const responseWithinMs = 1000;
 
 export class HostsWorkload implements ClusterExtension {
-  readonly topics: ReadonlyMap<string, number> = new Map();
-  readonly keys: readonly PartitionKey[] = [];
   readonly #chance: SeededRandomness;
   readonly #separateHosts = new SeparateHosts();
   readonly #stranded = new StrandedPartitions();
@@ -54,8 +50,6 @@ export class HostsWorkload implements ClusterExtension {
     };
   }
 
-  start(): void {}
-
   /** Disturbs hosts and moves replicas at random. Then it destroys one host, and moves that host's replicas to the others. */
   async operate(given: MembershipOptions, nowMs: () => number): Promise<void> {
     const options = { ...given, chance: this.#chance };
@@ -78,20 +72,10 @@ export class HostsWorkload implements ClusterExtension {
     if (this.#options !== undefined) this.#stranded.inspect(this.#options);
   }
 
-  healed(): void {}
-
   /** Moves replicas off the lost host once more: topics created before its brokers were fenced can have replicas there. */
   async settle(control: RunControl): Promise<void> {
     if (this.#options !== undefined)
       await control.within(clusterRecoverWithinMs, 'repair', emptyLostHost(this.#options));
-  }
-
-  readAll(): Promise<void> {
-    return Promise.resolve();
-  }
-
-  check(): readonly Violation[] {
-    return [];
   }
 }
 

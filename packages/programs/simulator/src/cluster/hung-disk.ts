@@ -13,7 +13,7 @@ export async function checkHungDisk(control: RunControl, view: ClusterView, clus
   const { keys, states, history, report } = view;
   const must = async (withinMs: number, what: string, condition: () => boolean): Promise<void> => {
     if (!(await control.until(withinMs, recoveryCheckMs, condition)))
-      report({ invariant: 'hung-disk', message: `not true after ${withinMs} ms: ${what}` });
+      report('hung-disk', `not true after ${withinMs} ms: ${what}`);
   };
   const areReady = (): boolean => brokers.every(({ machine }) => machine.node?.broker.ready === true);
   const leads = ({ id }: Member): boolean => keys().some((key) => states.of(key)?.leader === id);

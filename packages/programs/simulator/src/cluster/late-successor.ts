@@ -7,18 +7,10 @@
  */
 import type { BrokerId } from '@ottla/base';
 import { isActive, type PartitionState } from '@ottla/metadata-core';
-import type { SeededRandomness } from '@ottla/testing';
 import { indexOf, topicOf } from '../history/history.ts';
 import type { PartitionKey } from '../history/operations.ts';
-import type { Cluster, Member } from './cluster.ts';
-import type { Crashes } from './crashes.ts';
-
-export interface SuccessionOptions {
-  readonly cluster: Cluster;
-  readonly crashes: Crashes;
-  readonly chance: SeededRandomness;
-  readonly pause: (delayMs: number) => Promise<void>;
-}
+import type { Member } from './cluster.ts';
+import type { MembershipOptions } from './membership.ts';
 
 /** The successor learns everything this much later than it happens. */
 const behindMs = 500;
@@ -27,7 +19,7 @@ const checkMs = 20;
 
 /** Causes the sequence above in one partition. Does nothing if it has fewer than three in-sync replicas. */
 export async function changeToLateSuccessor(
-  options: SuccessionOptions,
+  options: MembershipOptions,
   key: PartitionKey,
   { leader: leaderId, isr, replicas }: PartitionState,
 ): Promise<void> {

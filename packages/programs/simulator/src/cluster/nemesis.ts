@@ -2,40 +2,34 @@
  * The *nemesis* (Jepsen's word for a fault injector) of a cluster. At random times it injects one of the faults in the *swarm*, the
  * configuration drawn from the seed. Faults may overlap.
  */
-import type { SeededRandomness, VirtualTime } from '@ottla/testing';
-import type { History } from '../history/history.ts';
 import type { PartitionKey } from '../history/operations.ts';
-import type { Cluster, Link, Member } from './cluster.ts';
-import { Crashes } from './crashes.ts';
+import type { RunControl } from '../run-control.ts';
+import type { Link, Member } from './cluster.ts';
+import { Crashes, type CrashesOptions } from './crashes.ts';
 import type { ClusterExtension } from './extension.ts';
 import { changeToLateSuccessor } from './late-successor.ts';
-import { changeMembership } from './membership.ts';
-import type { NewestStates } from './replicas.ts';
+import { changeMembership, type MembershipOptions } from './membership.ts';
+import { NewestStates } from './replicas.ts';
 import { type Step, stepKinds, type Trap } from './steps.ts';
-import type { ClusterFault, ClusterSwarm } from './swarm.ts';
+import type { ClusterFault } from './swarm.ts';
 
 /** Too short for any timeout of a node. */
 const shortLagMs = 400;
 
-export interface ClusterNemesisOptions {
-  readonly cluster: Cluster;
-  readonly time: VirtualTime;
-  readonly history: History;
-  readonly chance: SeededRandomness;
-  readonly swarm: ClusterSwarm;
-  readonly note: (what: string) => void;
-  readonly pause: (delayMs: number) => Promise<void>;
-  readonly states: NewestStates;
+export interface ClusterNemesisOptions extends Pick<MembershipOptions, 'cluster' | 'history' | 'chance' | 'swarm'> {
+  readonly control: RunControl;
+  /** Default: its own view of the cluster. */
+  readonly states?: NewestStates;
   readonly keys: () => readonly PartitionKey[];
   /** The hosts of the running clients. */
   readonly clients: () => readonly string[];
   /** Kills one client and starts a new one. */
-  readonly killClient: (name: string) => void;
-  readonly extension: ClusterExtension | undefined;
+  readonly killClient?: (name: string) => void;
+  readonly extension?: ClusterExtension | undefined;
 }
 
 export class ClusterNemesis {
-  readonly #options: ClusterNemesisOptions;
+  readonly #options: ClusterNemesisOptions & MembershipOptions & CrashesOptions;
   readonly #crashes: Crashes;
   /** Machines whose disk has failed. An operator restarts them if a part of the node has stopped. */
   readonly #damaged = new Set<Member>();
@@ -44,14 +38,16 @@ export class ClusterNemesis {
   #isOver = false;
 
   constructor(options: ClusterNemesisOptions) {
-    this.#options = options;
-    this.#crashes = new Crashes(options);
+    const { control, cluster, states = new NewestStates(cluster.all) } = options;
+    const shared = { ...options, states, pause: control.pause };
+    this.#crashes = new Crashes(shared);
+    this.#options = { ...shared, crashes: this.#crashes, note: (what) => control.timeline.note('nemesis', what) };
   }
 
   async run(): Promise<void> {
-    const { swarm, chance, pause, extension, time } = this.#options;
-    const options = { ...this.#options, crashes: this.#crashes };
-    this.#membershipChanges = extension?.operate?.(options, () => time.elapsedMs) ?? changeMembership(options);
+    const options = this.#options;
+    const { swarm, chance, pause, extension, control } = options;
+    this.#membershipChanges = extension?.operate?.(options, () => control.time.elapsedMs) ?? changeMembership(options);
     if (swarm.faults.length === 0) return;
     for (;;) {
       await pause(chance.between(1, 2 * swarm.faultEveryMs));
@@ -68,8 +64,7 @@ export class ClusterNemesis {
     note('heals everything');
     cluster.heal();
     for (const { machine } of cluster.all) {
-      machine.disk.faults.clear();
-      machine.disk.capacityBytes = Number.POSITIVE_INFINITY;
+      machine.clearDiskFaults();
       machine.resume();
       machine.thawDisk();
     }
@@ -114,7 +109,7 @@ export class ClusterNemesis {
   }
 
   #inject(fault: ClusterFault): void {
-    const { cluster, chance, note, history, clients, killClient, time, swarm } = this.#options;
+    const { cluster, chance, note, history, clients, killClient, control, swarm } = this.#options;
     if (fault !== 'short-lag' && fault !== 'planned-restart') history.disturbed = true;
     history.leadersChange = true;
     const victim = this.#pickVictim();
@@ -165,7 +160,7 @@ export class ClusterNemesis {
         this.#disturbDisk(fault, victim);
         return;
       case 'wall-jump':
-        time.jumpWall(chance.between(-3_600_000, 3_600_000));
+        control.time.jumpWall(chance.between(-3_600_000, 3_600_000));
         return;
       case 'metadata-leader':
         void chance.pick(cluster.members).machine.node?.metadata.quorum.transferLeadership(victim.id);
@@ -174,7 +169,7 @@ export class ClusterNemesis {
         this.#changeToLateSuccessor();
         return;
       case 'client-kill':
-        if (clients().length > 0) killClient(chance.pick(clients()));
+        if (clients().length > 0) killClient?.(chance.pick(clients()));
         return;
       default:
         this.#cut(fault, host);
@@ -203,15 +198,14 @@ export class ClusterNemesis {
     const { chance, states, keys } = this.#options;
     const key = keys().length > 0 ? chance.pick(keys()) : undefined;
     const state = key === undefined ? undefined : states.of(key);
-    if (key !== undefined && state !== undefined)
-      void changeToLateSuccessor({ ...this.#options, crashes: this.#crashes }, key, state);
+    if (key !== undefined && state !== undefined) void changeToLateSuccessor(this.#options, key, state);
   }
 
   /** Picks a random node, with a bias towards the leaders of partitions. */
   #pickVictim(): Member {
     const { cluster, chance, states, keys } = this.#options;
-    const partitionKeys = keys();
-    const state = partitionKeys.length > 0 && chance.chance(0.5) ? states.of(chance.pick(partitionKeys)) : undefined;
+    const all = keys();
+    const state = all.length > 0 && chance.chance(0.5) ? states.of(chance.pick(all)) : undefined;
     return cluster.members.find(({ id }) => id === state?.leader) ?? chance.pick(cluster.members);
   }
 
@@ -221,8 +215,8 @@ export class ClusterNemesis {
     const others = cluster.hosts.filter((other) => other !== host);
     const other = chance.pick(others);
     if (fault === 'reset') {
-      cluster.reset(host, other);
-      if (this.#options.swarm.resetsClients === true) for (const client of clients()) cluster.reset(host, client);
+      cluster.links.reset(host, other);
+      if (this.#options.swarm.resetsClients === true) for (const client of clients()) cluster.links.reset(host, client);
       return;
     }
     if (fault === 'slow-link') {

@@ -5,13 +5,10 @@
  *   start ─▶ safety phase (clients and faults) ─▶ end of faults ─▶ full ISR, every producer gets acknowledgements ─▶ drain
  *     ─▶ final read, comparison of replicas ─▶ all nodes lose power ─▶ both again ─▶ clean stop ─▶ checkers
  */
-import { messageOf } from '@ottla/base';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import { createSeededRandomness, type SeededRandomness } from '@ottla/testing';
 import { checkRun } from '../checkers/history-checkers.ts';
-import { minimumTraffic } from '../checkers/traffic.ts';
-import type { Violation } from '../checkers/violation.ts';
-import { History, indexOf, topicOf } from '../history/history.ts';
+import { History, indexOf, partitionKeys, topicOf } from '../history/history.ts';
 import type { PartitionKey } from '../history/operations.ts';
 import {
   clusterRecoverWithinMs,
@@ -21,13 +18,12 @@ import {
   recoveryCheckMs,
   startWithinMs,
 } from '../limits.ts';
-import { RunControl, type RunOptions } from '../run-control.ts';
-import type { Timeline } from '../trace/timeline.ts';
+import { RunControl, type RunOptions, type RunOutcome } from '../run-control.ts';
 import { Catalog } from '../workload/catalog.ts';
 import { Clients } from '../workload/clients.ts';
 import { readEverything } from '../workload/final-reader.ts';
 import type { Context, Phase } from '../workload/surroundings.ts';
-import { Cluster, clientLife, foundersCount } from './cluster.ts';
+import { Cluster, clientLife, foundersCount, type Member } from './cluster.ts';
 import type { ClusterExtension } from './extension.ts';
 import { checkHungDisk } from './hung-disk.ts';
 import { AcknowledgedOnDisks } from './invariants/acknowledged-on-disks.ts';
@@ -51,9 +47,7 @@ export interface ClusterSimulationOptions extends RunOptions {
   readonly swarm?: Partial<ClusterSwarm>;
 }
 
-export interface ClusterSimulationResult {
-  readonly hash: string;
-  readonly violations: readonly Violation[];
+export interface ClusterSimulationResult extends RunOutcome {
   readonly virtualMs: number;
   readonly acknowledgedRecords: number;
   readonly polledRecords: number;
@@ -61,17 +55,29 @@ export interface ClusterSimulationResult {
   readonly faults: readonly string[];
   /** The numbers of faults, of changes of the cluster, and of successful requests of administrators. */
   readonly events: Readonly<Record<string, number>>;
-  readonly timeline: Timeline;
 }
 
 export function simulateCluster(options: ClusterSimulationOptions): Promise<ClusterSimulationResult> {
   return new ClusterSimulation(options).run();
 }
 
+/** The result of a run with these machines. */
+export function clusterResult(
+  control: RunControl,
+  members: readonly Member[],
+  figures: Pick<ClusterSimulationResult, 'acknowledgedRecords' | 'events'> & Partial<ClusterSimulationResult>,
+): ClusterSimulationResult {
+  const { acknowledgedRecords, polledRecords = 0, faults = [], events } = figures;
+  const starts = members.reduce((sum, { machine }) => sum + machine.starts, 0);
+  const virtualMs = control.time.elapsedMs;
+  return { ...control.outcome, virtualMs, acknowledgedRecords, polledRecords, starts, faults, events };
+}
+
 class ClusterSimulation {
   readonly #control: RunControl;
   readonly #swarm: ClusterSwarm;
   readonly #extension: ClusterExtension | undefined;
+  readonly #extensionKeys: readonly PartitionKey[];
   readonly #history = new History();
   readonly #cluster: Cluster;
   readonly #context: Context;
@@ -89,11 +95,11 @@ class ClusterSimulation {
     const control = new RunControl(options);
     const chance = createSeededRandomness(options.seed).stream('cluster');
     const { time, timeline } = control;
-    const pause = (delayMs: number): Promise<void> => control.pause(delayMs);
     this.#control = control;
     const { extension } = options;
     const drawn = drawClusterSwarm(chance.stream('swarm'));
     this.#extension = extension;
+    this.#extensionKeys = extension?.keys ?? partitionKeys(extension?.topics ?? []);
     this.#swarm = { ...drawn, ...options.swarm, ...extension?.swarm(drawn), ...options.plant?.swarm };
     timeline.note('world', `seed ${options.seed}: ${JSON.stringify(this.#swarm)}`);
     this.#cluster = new Cluster({
@@ -107,31 +113,23 @@ class ClusterSimulation {
         this.#nemesis.stepped(member, step);
       },
       onError: (message) => {
-        if (this.#swarm.faults.length === 0) control.report({ invariant: 'error-without-fault', message });
+        if (this.#swarm.faults.length === 0) control.violate('error-without-fault', message);
       },
     });
     this.#context = this.#contextOf(chance.stream('clients'));
     this.#clients = new Clients(this.#context);
     const keys = (): readonly PartitionKey[] => this.#context.catalog.keys;
     const states = new NewestStates(this.#cluster.all);
-    this.#view = {
-      members: this.#cluster.all,
-      states,
-      keys,
-      history: this.#history,
-      report: (violation) => control.report(violation),
-    };
+    this.#view = { members: this.#cluster.all, states, keys, history: this.#history, report: control.violate };
     control.onStep = () => extension?.step?.(this.#view);
     this.#nemesis = new ClusterNemesis({
+      control,
       cluster: this.#cluster,
-      time,
       history: this.#history,
       chance: chance.stream('nemesis'),
       swarm: this.#swarm,
-      note: (what) => timeline.note('nemesis', what),
-      pause,
       states,
-      keys: () => [...keys(), ...(extension?.keys ?? [])],
+      keys: () => [...keys(), ...this.#extensionKeys],
       clients: () => this.#clients.hosts,
       killClient: (name) => this.#clients.replace(name),
       extension,
@@ -139,27 +137,12 @@ class ClusterSimulation {
   }
 
   async run(): Promise<ClusterSimulationResult> {
-    const { time, timeline, violations } = this.#control;
-    try {
-      await this.#play();
-    } catch (error) {
-      this.#control.report({ invariant: 'run', message: `the run broke off: ${messageOf(error)}` });
-    }
+    await this.#control.play(this.#play());
     for (const violation of checkRun(this.#history)) this.#control.report(violation);
-    for (const violation of this.#extension?.check() ?? []) this.#control.report(violation);
-    const { sends, polls } = this.#history;
-    const acknowledged = sends.filter(({ outcome }) => outcome === 'ok');
-    return {
-      hash: timeline.hash,
-      violations,
-      virtualMs: time.elapsedMs,
-      acknowledgedRecords: acknowledged.reduce((sum, { values }) => sum + values.length, 0),
-      polledRecords: polls.reduce((sum, { records }) => sum + records.length, 0),
-      starts: this.#cluster.all.reduce((sum, { machine }) => sum + machine.starts, 0),
-      faults: this.#swarm.faults,
-      events: this.#history.tally.counts,
-      timeline,
-    };
+    for (const violation of this.#extension?.check?.() ?? []) this.#control.report(violation);
+    const { acknowledgedRecords, polledRecords, tally } = this.#history;
+    const figures = { acknowledgedRecords, polledRecords, faults: this.#swarm.faults, events: tally.counts };
+    return clusterResult(this.#control, this.#cluster.all, figures);
   }
 
   async #play(): Promise<void> {
@@ -168,17 +151,15 @@ class ClusterSimulation {
     await control.within(startWithinMs, 'topics', this.#clients.makeTopics(this.#extension?.topics));
     this.#sample();
     this.#clients.start();
-    this.#extension?.start(this.#clients, this.#context, () => this.#cluster.members);
+    this.#extension?.start?.(this.#clients, this.#context, () => this.#cluster.members);
     const fault = this.#nemesis.run();
     await control.pass(this.#swarm.safetyMs);
     await control.within(clusterRecoverWithinMs, 'recovery', Promise.all([this.#nemesis.heal(), fault]));
     // Skip this check with an extension, which may have destroyed machines for good.
     if (this.#extension === undefined && this.#swarm.faults.includes('hung-disk'))
       await checkHungDisk(control, this.#view, this.#cluster);
-    this.#extension?.healed(this.#context);
-    const before = this.#clients.acknowledged();
-    if (!(await control.until(clusterRecoverWithinMs, recoveryCheckMs, () => this.#isServed(before))))
-      this.#violate('liveness', `not every client is served ${clusterRecoverWithinMs} ms after the last fault`);
+    this.#extension?.healed?.(this.#context);
+    await this.#clients.untilServed(control, clusterRecoverWithinMs);
     this.#phase = 'draining';
     await control.pass(drainMs);
     this.#phase = 'over';
@@ -192,25 +173,18 @@ class ClusterSimulation {
     await control.within(startWithinMs, 'stop', Promise.all(stops));
   }
 
-  /** Whether each running producer has more acknowledgements than in `before`, and the whole run had enough traffic. */
-  #isServed(before: ReadonlyMap<string, number>): boolean {
-    const now = this.#clients.acknowledged();
-    const isEach = [...before].every(([name, count]) => (now.get(name) ?? 0) > count);
-    return isEach && minimumTraffic.check(this.#history).length === 0;
-  }
-
   /** Waits for equal replicas, and reads everything from the leaders and from all logs. */
   async #readAll(): Promise<void> {
     const { members } = this.#view;
     // After a power loss, a leader has an earlier high watermark until its followers have reported.
-    const keys = (): readonly PartitionKey[] => [...this.#view.keys(), ...(this.#extension?.keys ?? [])];
+    const keys = (): readonly PartitionKey[] => [...this.#view.keys(), ...this.#extensionKeys];
     const isSettled = (): boolean => unsettled(members, keys()) === undefined;
     if (!(await this.#control.until(clusterRecoverWithinMs, recoveryCheckMs, isSettled)))
-      this.#violate('full-isr', `after ${clusterRecoverWithinMs} ms: ${unsettled(members, keys())}`);
+      this.#control.violate('full-isr', `after ${clusterRecoverWithinMs} ms: ${unsettled(members, keys())}`);
     this.#history.finalReads += 1;
     const { finalReads } = this.#history;
     await this.#control.within(finalReadWithinMs, 'final read', readEverything(this.#context, finalReads));
-    if (this.#extension !== undefined)
+    if (this.#extension?.readAll !== undefined)
       await this.#control.within(finalReadWithinMs, 'final read', this.#extension.readAll(this.#context));
     await this.#control.within(finalReadWithinMs, 'comparison', compareReplicas(this.#view));
   }
@@ -232,10 +206,6 @@ class ClusterSimulation {
       start = Math.max(start, machine.logStartOf(topicOf(key), indexOf(key)));
     this.#logStarts.set(key, start);
     return start;
-  }
-
-  #violate(invariant: string, message: string): void {
-    this.#control.report({ invariant, message });
   }
 
   #contextOf(randomness: SeededRandomness): Context {

@@ -4,7 +4,7 @@
  */
 import type { SeededRandomness } from '@ottla/testing';
 import type { WorkloadSwarm } from '../workload/surroundings.ts';
-import { drawJournalBytes } from '../world/swarm.ts';
+import { drawJournalBytes, drawMembers, type MachineSwarm } from '../world/swarm.ts';
 import type { Trap } from './steps.ts';
 
 export const clusterFaults = [
@@ -46,18 +46,24 @@ export const plannedChanges: Partial<ClusterSwarm> = {
   compacts: false,
 };
 
-export interface ClusterSwarm extends WorkloadSwarm {
+/** For a scenario with clients of its own: one producer and one consumer of the default clients, on one partition. */
+export const fewClients: Partial<ClusterSwarm> = {
+  partitions: 1,
+  idempotentProducers: 1,
+  plainProducers: 0,
+  sdkProducers: 0,
+  sdkConsumers: 0,
+  administrators: 0,
+  topicRecreators: 0,
+  groupConsumers: 0,
+  classicMembers: 0,
+  assignedMembers: 0,
+};
+
+export interface ClusterSwarm extends WorkloadSwarm, MachineSwarm {
   /** The `reset` fault also breaks the gRPC calls of all clients to its node. */
   readonly resetsClients?: boolean;
   readonly faults: readonly ClusterFault[];
-  readonly faultEveryMs: number;
-  /** How long the phase with faults lasts. */
-  readonly safetyMs: number;
-  /** The shortest and the longest time of a disk sync and, below, of a message on the network. */
-  readonly syncMs: readonly [number, number];
-  readonly wireMs: readonly [number, number];
-  readonly segmentBytes: number;
-  readonly journalBytes: number;
   readonly sessionTimeoutMs: number;
   readonly replicaLagMs: number;
   /**
@@ -146,19 +152,10 @@ function drawAll(chance: SeededRandomness): ClusterSwarm {
     compressed: chance.chance(0.3),
     thinkMs: chance.pick([60, 120, 200]),
     compacts: chance.chance(0.2),
-    ...drawMembers(chance),
+    ...drawMembers(chance, [
+      [2, 0],
+      [0, 2],
+    ]),
     journalBytes: drawJournalBytes(chance),
   };
-}
-
-/** Most runs have no members of these kinds, which keeps them short. */
-function drawMembers(chance: SeededRandomness): Pick<ClusterSwarm, 'classicMembers' | 'assignedMembers'> {
-  const [classicMembers, assignedMembers] = chance.pick([
-    [0, 0],
-    [0, 0],
-    [0, 0],
-    [2, 0],
-    [0, 2],
-  ] as const);
-  return { classicMembers, assignedMembers };
 }

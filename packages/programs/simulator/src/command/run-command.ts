@@ -4,7 +4,7 @@
  */
 import type { Violation } from '../checkers/violation.ts';
 import { reportedLines, seedsToFindPlant as seedsByDefault } from '../limits.ts';
-import type { Scenario, ScenarioRun } from '../scenarios/scenario.ts';
+import type { NamedPlant, Scenario, ScenarioRun } from '../scenarios/scenario.ts';
 import { findScenario, scenarios } from '../scenarios/scenarios.ts';
 import type { SimulateArguments } from './arguments.ts';
 
@@ -24,26 +24,15 @@ export interface CommandContext {
 export async function runCommand(wanted: SimulateArguments, context: CommandContext): Promise<number> {
   const scenario = findScenario(wanted.scenario);
   if (scenario === undefined) return reportUnknown(`scenario ${wanted.scenario}`, scenarios, context);
-  const names = wanted.plant === 'all' ? scenario.plants : [wanted.plant];
-  if (wanted.plant !== undefined && wanted.plant !== 'all' && !scenario.plants.includes(wanted.plant))
-    return reportUnknown(
-      `planted bug ${wanted.plant}`,
-      scenario.plants.map((name) => ({ name })),
-      context,
-    );
-  if (wanted.workers > 1)
-    return runInWorkers(
-      wanted,
-      wanted.plant === undefined ? [] : wanted.plant === 'all' ? scenario.plants : [wanted.plant],
-      context,
-    );
+  const plants = scenario.plants.filter(({ name }) => wanted.plant === 'all' || wanted.plant === name);
+  if (wanted.plant !== undefined && wanted.plant !== 'all' && plants.length === 0)
+    return reportUnknown(`planted bug ${wanted.plant}`, scenario.plants, context);
+  if (wanted.workers > 1) return runInWorkers(wanted, plants, context);
+  // Without a planted bug, or with one bug and one seed, run the seeds as given. Otherwise search for a seed that finds the bug.
+  if (wanted.plant === undefined || (wanted.plant !== 'all' && wanted.seedFirst === wanted.seedLast))
+    return runSeeds(scenario, wanted, context);
   let code = 0;
-  for (const name of names) {
-    // Without a planted bug, or with one bug and one seed, run the seeds as given. Otherwise search for a seed that finds the bug.
-    if (name === undefined || (wanted.plant !== 'all' && wanted.seedFirst === wanted.seedLast))
-      return runSeeds(scenario, wanted, context);
-    if (!(await searchForPlant(scenario, name, wanted, context))) code = 1;
-  }
+  for (const plant of plants) if (!(await searchForPlant(scenario, plant, wanted, context))) code = 1;
   return code;
 }
 
@@ -58,26 +47,23 @@ const sharesPerWorker = 8;
 /** Runs child processes, `workers` at a time. Each gets a range of seeds or one planted bug. Prints their output in order. */
 async function runInWorkers(
   wanted: SimulateArguments,
-  plants: readonly string[],
+  plants: readonly NamedPlant[],
   context: CommandContext,
 ): Promise<number> {
   const startedMs = context.nowMs();
   const shares =
-    plants.length > 0 ? plants.map((name) => ['--plant', name, '--seeds', searchRangeOf(wanted)]) : seedShares(wanted);
-  const { elsewhere: runInChildProcess } = context;
+    plants.length > 0
+      ? plants.map(({ name }) => ['--plant', name, '--seeds', searchRangeOf(wanted)])
+      : seedShares(wanted);
   const results: { readonly code: number; readonly lines: readonly string[] }[] = [];
+  const formatFlags = wanted.json ? ['--json'] : [];
   let next = 0;
   let printed = 0;
   const work = async (): Promise<void> => {
     for (let share = shares[next]; share !== undefined; share = shares[next]) {
       const at = next;
       next += 1;
-      results[at] = await runInChildProcess([
-        '--scenario',
-        wanted.scenario,
-        ...share,
-        ...(wanted.json ? ['--json'] : []),
-      ]);
+      results[at] = await context.elsewhere(['--scenario', wanted.scenario, ...share, ...formatFlags]);
       for (let one = results[printed]; one !== undefined; one = results[printed]) {
         for (const line of one.lines) if (!isSummaryLine(line)) context.print(line);
         printed += 1;
@@ -136,7 +122,7 @@ async function runOne(
   context: CommandContext,
 ): Promise<ScenarioRun> {
   const { plant, trace: keepAll } = wanted;
-  const result = await scenario.run(seed, { keepAll, ...(plant === undefined ? {} : { plant }) });
+  const result = await scenario.run(seed, { keepAll, plant });
   const unhandledRejections = context
     .takeUnhandledRejections()
     .map((message): Violation => ({ invariant: 'unhandled-rejection', message }));
@@ -151,13 +137,13 @@ async function runOne(
 /** Tries seeds until one exposes the planted bug, starting with the seed known to do so. Returns whether one did. */
 async function searchForPlant(
   scenario: Scenario,
-  plant: string,
+  { name: plant, seed: knownSeed }: NamedPlant,
   wanted: SimulateArguments,
   context: CommandContext,
 ): Promise<boolean> {
-  const { seedsToFindPlant = seedsByDefault, findingSeeds } = scenario;
+  const { seedsToFindPlant = seedsByDefault } = scenario;
   const range = Array.from({ length: seedsToFindPlant }, (_, index) => wanted.seedFirst + index);
-  for (const seed of new Set([findingSeeds?.get(plant) ?? wanted.seedFirst, ...range])) {
+  for (const seed of new Set([knownSeed ?? wanted.seedFirst, ...range])) {
     const { violations } = await scenario.run(seed, { plant, stopAtFirst: true });
     const unhandledRejections = context.takeUnhandledRejections();
     const [first] = violations;

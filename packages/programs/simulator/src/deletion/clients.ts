@@ -13,8 +13,7 @@ import {
   firstOffsetCall,
   produceCall,
 } from '../workload/kafka-calls.ts';
-import type { Context } from '../workload/surroundings.ts';
-import { clientLogger } from '../world/client-logger.ts';
+import { type Context, sdkOptionsOf } from '../workload/surroundings.ts';
 import type { Ledger, SentRecord } from './ledger.ts';
 
 const encoder = new TextEncoder();
@@ -23,16 +22,12 @@ const encoder = new TextEncoder();
 export class LedgerWriter extends BaseActor {
   readonly #ledger: Ledger;
   #hasTopic = false;
-  #acknowledged = 0;
+  override acknowledged = 0;
   #queue: Queue<string> | undefined;
 
   constructor(name: string, context: Context, ledger: Ledger) {
     super(name, context);
     this.#ledger = ledger;
-  }
-
-  override get acknowledged(): number {
-    return this.#acknowledged;
   }
 
   override async run(): Promise<void> {
@@ -64,16 +59,8 @@ export class LedgerWriter extends BaseActor {
 
   /** Starts a worker for the topic's jobs. Some jobs take much longer than `retention.ms`, and must not be deleted meanwhile. */
   #work(): void {
-    const { clock, timers, tools, brokers } = this.context;
-    const rpc = this.context.rpcOf(this.name);
-    const platform = { clock, timers, rpc, randomness: this.random.stream('queue'), ...tools, logger: clientLogger };
-    const options = {
-      bootstrapServers: brokers.bootstrapServers,
-      platform,
-      requestTimeoutMs: 2000,
-      lockDuration: 3000,
-      attempts: 25,
-    };
+    const connection = sdkOptionsOf(this.name, this.context, this.random.stream('queue'));
+    const options = { ...connection, lockDuration: 3000, attempts: 25 };
     this.#queue = new Queue<string>(this.#ledger.topic, options);
     const handle = async ({ data }: { readonly data: string }): Promise<void> => {
       if (this.random.chance(0.1)) await this.pause(4000);
@@ -114,7 +101,7 @@ export class LedgerWriter extends BaseActor {
       return;
     }
     ledger.acknowledge(record, response.baseOffset);
-    this.#acknowledged += 1;
+    this.acknowledged += 1;
   }
 }
 

@@ -120,6 +120,6 @@ export class GoneRecords {
   #violate(ledger: Ledger, offset: number, where: string): void {
     const ageMs = this.#context.clock.wallMs() - (ledger.present.get(offset)?.sentMs ?? 0);
     const message = `${where} lacks ${ledger.key}@${offset}, which is ${ageMs} ms old, with ${[...ledger.configs].map((pair) => pair.join('=')).join(' ')}`;
-    this.#view.report({ invariant: 'gone-without-reason', message });
+    this.#view.report('gone-without-reason', message);
   }
 }

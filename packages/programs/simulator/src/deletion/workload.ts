@@ -4,12 +4,12 @@
  */
 import { createSeededRandomness, type SeededRandomness, VirtualObjectStore, type VirtualTime } from '@ottla/testing';
 import { NodeStorage } from '@ottla/tiers';
-import type { Violation } from '../checkers/violation.ts';
 import type { ClusterExtension } from '../cluster/extension.ts';
 import type { ClusterView } from '../cluster/invariants/cluster-invariant.ts';
 import { changeMembership, type MembershipOptions } from '../cluster/membership.ts';
 import { logOn } from '../cluster/replicas.ts';
-import type { ClusterSwarm } from '../cluster/swarm.ts';
+import { type ClusterSwarm, fewClients } from '../cluster/swarm.ts';
+import type { PartitionKey } from '../history/operations.ts';
 import { clusterRecoverWithinMs, recoveryCheckMs } from '../limits.ts';
 import type { RunControl } from '../run-control.ts';
 import { livingStore } from '../tiers/bucket.ts';
@@ -29,8 +29,7 @@ const shortMs = '2000';
 const longMs = '900000';
 
 export class DeletionWorkload implements ClusterExtension {
-  readonly topics: ReadonlyMap<string, number> = new Map();
-  readonly keys: ClusterExtension['keys'];
+  readonly keys: readonly PartitionKey[];
   readonly #chance: SeededRandomness;
   readonly #settings: ClusterSwarm['settings'];
   readonly #ledgers: readonly Ledger[];
@@ -55,17 +54,8 @@ export class DeletionWorkload implements ClusterExtension {
       safetyMs: this.#chance.between(7000, 11_000),
       thinkMs: 200,
       flushPolicy: 'group',
-      partitions: 1,
-      idempotentProducers: 1,
-      plainProducers: 0,
-      sdkProducers: 0,
-      sdkConsumers: 0,
-      administrators: 0,
+      ...fewClients,
       replicaAdministrators: 0,
-      topicRecreators: 0,
-      groupConsumers: 0,
-      classicMembers: 0,
-      assignedMembers: 0,
       settings: {
         'default.replication.factor': '3',
         'min.insync.replicas': '2',
@@ -148,10 +138,7 @@ export class DeletionWorkload implements ClusterExtension {
       view.members.some((member) => (logOn(member, key)?.sizeBytes ?? 0) > 0);
     const findUnexpired = (): Ledger | undefined => aging.find((ledger) => ledger.present.size > 0 || hasFiles(ledger));
     if (!(await control.until(clusterRecoverWithinMs, recoveryCheckMs, () => findUnexpired() === undefined)))
-      view.report({
-        invariant: 'expired-records-stay',
-        message: `${findUnexpired()?.key} has records long after their retention`,
-      });
+      view.report('expired-records-stay', `${findUnexpired()?.key} has records long after their retention`);
   }
 
   /** Reads each topic from its start, and checks that every acknowledged record that is missing was due for deletion. */
@@ -163,10 +150,6 @@ export class DeletionWorkload implements ClusterExtension {
         this.#deletionCheck?.compare(ledger, reader.batches, Infinity, 'the final read');
       }),
     );
-  }
-
-  check(): readonly Violation[] {
-    return [];
   }
 }
 

@@ -147,8 +147,7 @@ export class Outage {
         !this.#mayLoseToOlderCopy(victim) &&
         victim.isLate !== true &&
         (victim.missedRestore !== true || victim.putBack !== undefined);
-      const violation = checkHeld(this.#committedEpochs, epochsOf(logOn(victim, key)), { ...victim, counts, setAside });
-      if (violation !== undefined) control.report(violation);
+      control.report(checkHeld(this.#committedEpochs, epochsOf(logOn(victim, key)), { ...victim, counts, setAside }));
     }
   }
 

@@ -2,14 +2,13 @@
  * Outages in which any replicas lose power or files, while a producer writes. Committed records may then be on no disk, which the checkers
  * of the other scenarios would report. So this one compares the partition with what each replica still held (`held-records.ts`).
  */
-import { messageOf, silentLogger } from '@ottla/base';
+import { messageOf } from '@ottla/base';
 import { ConfigResourceType, type MetadataCommand } from '@ottla/metadata-core';
-import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import { Producer } from '@ottla/producer';
 import { createSeededRandomness, type SeededRandomness } from '@ottla/testing';
-import { Cluster, clientLife } from '../cluster/cluster.ts';
+import { Cluster } from '../cluster/cluster.ts';
 import type { SettingSource } from '../cluster/deployments.ts';
-import type { ClusterSimulationResult } from '../cluster/simulate-cluster.ts';
+import { type ClusterSimulationResult, clusterResult } from '../cluster/simulate-cluster.ts';
 import { type ClusterSwarm, drawClusterSwarm } from '../cluster/swarm.ts';
 import { partitionKey } from '../history/history.ts';
 import { startWithinMs } from '../limits.ts';
@@ -39,10 +38,9 @@ interface ElectionsOptions extends RunOptions {
 export async function simulateElections(options: ElectionsOptions): Promise<ClusterSimulationResult> {
   const { seed, story } = options;
   const control = new RunControl(options);
-  const { time, timeline, violations } = control;
   const chance = createSeededRandomness(seed).stream('elections');
   const setup = story?.setup ?? drawSetup(chance);
-  timeline.note('world', `seed ${seed}: ${JSON.stringify(setup)}`);
+  control.timeline.note('world', `seed ${seed}: ${JSON.stringify(setup)}`);
   const events: Record<string, number> = {};
   const count = (text: string): void => {
     for (const event of countedEvents) if (text.includes(event)) events[event] = (events[event] ?? 0) + 1;
@@ -55,36 +53,22 @@ export async function simulateElections(options: ElectionsOptions): Promise<Clus
     onError: count,
     onInfo: (_, event) => count(event),
   });
-  const figures = { acknowledgedRecords: 0, polledRecords: 0 };
+  const figures = { acknowledgedRecords: 0, events };
   const write = (): (() => void) => startWriting(outage, () => (figures.acknowledgedRecords += 1));
   const outage: OutageOptions = { control, cluster, chance, setup, key: partitionKey(topic, 0), write };
-  try {
+  const phases = async (): Promise<void> => {
     await control.within(startWithinMs, 'start', cluster.up());
     await control.within(startWithinMs, 'topic', createTopic(outage));
     await untilSettled(outage);
     for (let round = 0; round < outagesPerRun; round += 1) {
       const before = figures.acknowledgedRecords;
-      await new Outage(
-        outage,
-        story?.fates ?? drawFates(chance, setup),
-        story !== undefined || chance.chance(0.5),
-      ).run();
+      const fates = story?.fates ?? drawFates(chance, setup);
+      await new Outage(outage, fates, story !== undefined || chance.chance(0.5)).run();
       if (figures.acknowledgedRecords === before) throw new Error('no record was acknowledged');
     }
-  } catch (error) {
-    control.report({ invariant: 'run', message: `the run broke off: ${messageOf(error)}` });
-  }
-  const starts = cluster.all.reduce((sum, { machine }) => sum + machine.starts, 0);
-  return {
-    ...figures,
-    hash: timeline.hash,
-    violations,
-    virtualMs: time.elapsedMs,
-    starts,
-    faults: [],
-    events,
-    timeline,
   };
+  await control.play(phases());
+  return clusterResult(control, cluster.all, figures);
 }
 
 function clusterConfigOf(setup: Setup, chance: SeededRandomness): ClusterSwarm {
@@ -119,23 +103,11 @@ async function createTopic({ cluster, control, setup }: OutageOptions): Promise<
 
 /** Starts a producer, and returns a function that stops it. A send may fail, because the partition may lose the producer's state. */
 function startWriting({ control, cluster, chance }: OutageOptions, acknowledged: () => void): () => void {
-  const { clock, timers, elapsedMs } = control.time;
-  const name = `producer-${elapsedMs}`;
-  const tools = { compression: createNodeCompression(), crc32c: nodeCrc32c, logger: silentLogger };
-  const platform = {
-    clock,
-    timers,
-    rpc: cluster.links.of(name, clientLife),
-    randomness: chance.stream(name),
-    ...tools,
-  };
+  const name = `producer-${control.time.elapsedMs}`;
+  const platform = cluster.clientPlatform(name, chance.stream(name));
   const acks = chance.pick([1, 'all', 'all'] as const);
-  const producer = new Producer<string, string>({
-    bootstrapServers: cluster.bootstrapServers,
-    platform,
-    lingerMs: 0,
-    acks,
-  });
+  const { bootstrapServers } = cluster;
+  const producer = new Producer<string, string>({ bootstrapServers, platform, lingerMs: 0, acks });
   const state = { isStopped: false };
   const run = async (): Promise<void> => {
     while (!state.isStopped) {

@@ -26,7 +26,7 @@ async function noVolume(site: GrownSite, victim: Member): Promise<void> {
   await site.pause();
   void victim.supervisor.up();
   if (await control.until(outageMs, 100, () => victim.machine.node !== undefined))
-    control.report({ invariant: 'INV-GROWTH-1', message: `${victim.host} serves without its volume` });
+    control.violate('INV-GROWTH-1', `${victim.host} serves without its volume`);
   mount();
 }
 
@@ -51,7 +51,7 @@ async function twoWithoutVolumes(site: GrownSite): Promise<void> {
   void lagging.supervisor.up();
   await control.pass(outageMs);
   if (lagging.machine.node !== undefined)
-    control.report({ invariant: 'INV-DIRECTORY-1', message: `empty disks have elected ${lagging.host}` });
+    control.violate('INV-DIRECTORY-1', `empty disks have elected ${lagging.host}`);
   for (const mount of chance.chance(0.5) ? mounts : mounts.toReversed()) {
     mount();
     await site.pause();

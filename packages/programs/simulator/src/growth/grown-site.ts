@@ -167,8 +167,7 @@ export class GrownSite {
   async check(): Promise<void> {
     for (const { machine } of this.members) {
       const records = await this.await(recordsOn(machine.snapshot().disk, [...this.topics.values()], false));
-      const violation = this.ledger.check([records]);
-      if (violation !== undefined) this.options.control.report(violation);
+      this.options.control.report(this.ledger.check([records]));
     }
   }
 

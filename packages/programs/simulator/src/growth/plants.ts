@@ -1,6 +1,7 @@
 /** Planted (deliberate) bugs for the `growth` scenario. Each removes a protection against empty disks that 0.7.0 did not have. */
-import type { RpcNetwork, RpcRegistration } from '@ottla/base';
-import { type DeliverRequest, raftService } from '@ottla/rpc';
+import type { RpcNetwork } from '@ottla/base';
+import { raftService } from '@ottla/rpc';
+import { changedChannels, rewritingRequests } from '../plants/rewrite-calls.ts';
 import type { Plant } from '../world/plant.ts';
 import type { GrowthEvent } from './events.ts';
 import type { Way } from './grown-site.ts';
@@ -27,36 +28,14 @@ export const growthPlants: readonly (Plant & { readonly story: GrowthStory })[] 
 ];
 
 function withoutIds(rpc: RpcNetwork): RpcNetwork {
-  return {
-    listen: (options, registrations) => rpc.listen(options, registrations.map(withoutIdsInHello)),
-    channel: (options) => {
-      const channel = rpc.channel(options);
-      return {
-        unary: async (method, request, call) => {
-          const response = await channel.unary(method, request, call);
-          return method.path.includes('.Introduction/') ? { ...response, bootstrapId: undefined } : response;
-        },
-        open: channel.open.bind(channel),
-        close: () => channel.close(),
-      };
+  const withoutHelloIds = rewritingRequests(rpc, raftService.deliver, ({ hello, messages }) => ({
+    messages,
+    hello: hello && { ...hello, bootstrapId: undefined, directoryId: undefined },
+  }));
+  return changedChannels(withoutHelloIds, (channel) => ({
+    unary: async (method, request, call) => {
+      const response = await channel.unary(method, request, call);
+      return method.path.includes('.Introduction/') ? { ...response, bootstrapId: undefined } : response;
     },
-  };
-}
-
-function withoutIdsInHello(registration: RpcRegistration): RpcRegistration {
-  if (registration.method.path !== raftService.deliver.path) return registration;
-  return {
-    ...registration,
-    handler: (stream, call) => {
-      const handler = registration.handler(stream, call);
-      const message: typeof handler.message = (request, bufferRef) => {
-        const { hello, messages } = request as DeliverRequest;
-        handler.message(
-          { messages, hello: hello && { ...hello, bootstrapId: undefined, directoryId: undefined } },
-          bufferRef,
-        );
-      };
-      return { ...handler, message };
-    },
-  };
+  }));
 }

@@ -2,9 +2,8 @@
  * One simulated run in which a single node grows into a cluster, whose machines then move or lose their volumes. Its story is the way of
  * growing and the later events. The seed draws the story, unless a planted (deliberate) bug brings its own.
  */
-import { messageOf } from '@ottla/base';
 import { createSeededRandomness, type SeededRandomness } from '@ottla/testing';
-import type { ClusterSimulationResult } from '../cluster/simulate-cluster.ts';
+import { type ClusterSimulationResult, clusterResult } from '../cluster/simulate-cluster.ts';
 import { RunControl, type RunOptions } from '../run-control.ts';
 import type { Plant } from '../world/plant.ts';
 import { type GrowthEvent, growthEvents } from './events.ts';
@@ -18,13 +17,12 @@ interface GrowthOptions extends RunOptions {
 export async function simulateGrowth(options: GrowthOptions): Promise<ClusterSimulationResult> {
   const { seed, plant } = options;
   const control = new RunControl(options);
-  const { time, timeline, violations } = control;
   const chance = createSeededRandomness(seed).stream('growth');
   const story = plant?.story ?? drawStory(chance);
-  timeline.note('world', `seed ${seed}: ${JSON.stringify(story)}`);
+  control.timeline.note('world', `seed ${seed}: ${JSON.stringify(story)}`);
   const site = new GrownSite({ ...story, control, chance, plant });
   const events: Record<string, number> = { [story.way]: 1 };
-  try {
+  const phases = async (): Promise<void> => {
     await site.grow();
     for (const event of story.events) {
       events[event] = (events[event] ?? 0) + 1;
@@ -33,12 +31,9 @@ export async function simulateGrowth(options: GrowthOptions): Promise<ClusterSim
     await site.await(site.writers.stop());
     await site.settle();
     await site.check();
-  } catch (error) {
-    control.report({ invariant: 'run', message: `the run broke off: ${messageOf(error)}` });
-  }
-  const starts = site.cluster.all.reduce((sum, { machine }) => sum + machine.starts, 0);
-  const counts = { acknowledgedRecords: site.ledger.acknowledgedRecords, polledRecords: 0, starts };
-  return { ...counts, hash: timeline.hash, violations, virtualMs: time.elapsedMs, faults: [], events, timeline };
+  };
+  await control.play(phases());
+  return clusterResult(control, site.cluster.all, { acknowledgedRecords: site.ledger.acknowledgedRecords, events });
 }
 
 function drawStory(chance: SeededRandomness): GrowthStory {

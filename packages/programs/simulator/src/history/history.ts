@@ -32,6 +32,14 @@ export class History {
   finalReads = 0;
   #moment = 0;
 
+  get acknowledgedRecords(): number {
+    return this.sends.reduce((sum, { outcome, values }) => sum + (outcome === 'ok' ? values.length : 0), 0);
+  }
+
+  get polledRecords(): number {
+    return this.polls.reduce((sum, { records }) => sum + records.length, 0);
+  }
+
   /** A number that grows, so that it shows which of two requests or responses was first. */
   moment(): number {
     this.#moment += 1;
@@ -58,6 +66,11 @@ export class History {
 /** The name of a partition of a topic. */
 export function partitionKey(topic: string, partition: number): PartitionKey {
   return `${topic}/${partition}`;
+}
+
+/** All partitions of these topics, which are given with their numbers of partitions. */
+export function partitionKeys(topics: Iterable<readonly [string, number]>): PartitionKey[] {
+  return [...topics].flatMap(([topic, length]) => Array.from({ length }, (_, index) => partitionKey(topic, index)));
 }
 
 /** The topic of a partition. */

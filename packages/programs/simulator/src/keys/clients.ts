@@ -3,16 +3,12 @@ import { messageOf } from '@ottla/base';
 import { KeyedTopic, OttlaClientError, partitionOfKey } from '@ottla/keys';
 import { Producer } from '@ottla/producer';
 import { BaseActor } from '../workload/actor.ts';
-import type { Context } from '../workload/surroundings.ts';
-import { clientLogger } from '../world/client-logger.ts';
+import { type Context, sdkOptionsOf } from '../workload/surroundings.ts';
 import { eventsTopic, type KeyEvent, type KeyHistory, keyNames, type SeenRecord, statesTopic } from './history.ts';
-import { type ConnectionOptions, collected, recordedAppend } from './operations.ts';
+import { type ConnectionOptions, recordedAppend } from './operations.ts';
 
 export function connectionOf(name: string, context: Context): ConnectionOptions {
-  const { clock, timers, tools, brokers } = context;
-  const randomness = context.randomness.stream(`${name}-sdk`);
-  const platform = { clock, timers, rpc: context.rpcOf(name), randomness, ...tools, logger: clientLogger };
-  return { bootstrapServers: brokers.bootstrapServers, platform, requestTimeoutMs: 1500 };
+  return { ...sdkOptionsOf(name, context, context.randomness.stream(`${name}-sdk`)), requestTimeoutMs: 1500 };
 }
 
 /** Appends with conditions, reads histories, and follows one key. */
@@ -21,7 +17,7 @@ export class KeyClient extends BaseActor {
   readonly #topic: string;
   readonly #keyed: KeyedTopic<KeyEvent>;
   #serial = 0;
-  #acknowledged = 0;
+  override acknowledged = 0;
 
   constructor(name: string, context: Context, history: KeyHistory, topic: string) {
     super(name, context);
@@ -35,17 +31,12 @@ export class KeyClient extends BaseActor {
     });
   }
 
-  override get acknowledged(): number {
-    return this.#acknowledged;
-  }
-
-  override kill(): void {
-    super.kill();
-    void this.#keyed.close(0);
+  override closeSdk(): Promise<void> {
+    return this.#keyed.close(0);
   }
 
   override async run(): Promise<void> {
-    await Promise.all([this.#follow(this.random.pick(keyNames)), super.run().then(() => this.#keyed.close(0))]);
+    await Promise.all([this.#follow(this.random.pick(keyNames)), super.run()]);
   }
 
   override async step(): Promise<void> {
@@ -61,7 +52,7 @@ export class KeyClient extends BaseActor {
     const event = { write: `${this.name}:${this.#serial++}`, parts: this.random.pick([1, 1, 3]), expected };
     try {
       const result = await recordedAppend(this.#keyed, key, keyState, event);
-      if (result !== 'conflict') this.#acknowledged += 1;
+      if (result !== 'conflict') this.acknowledged += 1;
       this.context.history.tally.add(result);
       this.note(`${result}: ${event.write} of ${key} after ${expected}`);
     } catch (error) {
@@ -72,7 +63,7 @@ export class KeyClient extends BaseActor {
   async #read(key: string): Promise<void> {
     const keyState = this.#history.of(this.#topic, key);
     const backwards = this.random.chance(0.5);
-    const records = await collected(this.#keyed.history(key, { backwards }));
+    const records = await Array.fromAsync(this.#keyed.history(key, { backwards }));
     for (const record of records) keyState.saw(record);
     keyState.reads.push(backwards ? records.reverse() : records);
   }
@@ -129,14 +120,8 @@ export class KeyProducer extends BaseActor {
     });
   }
 
-  override kill(): void {
-    super.kill();
-    void this.#producer.close(0);
-  }
-
-  override async run(): Promise<void> {
-    await super.run();
-    await this.#producer.close(0);
+  override closeSdk(): Promise<void> {
+    return this.#producer.close(0);
   }
 
   override async step(): Promise<void> {

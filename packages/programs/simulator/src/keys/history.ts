@@ -2,7 +2,7 @@
  * What the clients have seen of the keys, and the rules for it. The log orders the records of a key. So appends are linearizable if each
  * stored one directly follows its expected position, and if no conflict reports an older position than one that was seen before its call.
  */
-import type { Violation } from '../checkers/violation.ts';
+import type { Report, Violation } from '../checkers/violation.ts';
 
 /** A tiered topic that keeps all records. */
 export const eventsTopic = 'events';
@@ -28,8 +28,6 @@ export interface SeenRecord {
 export function textOf(records: readonly SeenRecord[]): string {
   return records.map(({ position, value }) => `${position}=${value.write}.${value.part} `).join('');
 }
-
-type Report = (invariant: string, message: string) => void;
 
 /** The *ledger* of one key of one topic: all records, conflicts and reads that clients have seen of it. */
 export class KeyLedger {

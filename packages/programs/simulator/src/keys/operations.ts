@@ -50,12 +50,6 @@ export async function continueKeys(
   await Promise.all(continued).finally(() => keyed.close());
 }
 
-export async function collected(records: AsyncIterable<SeenRecord>): Promise<SeenRecord[]> {
-  const all: SeenRecord[] = [];
-  for await (const record of records) all.push(record);
-  return all;
-}
-
 /** Compares each key's history with a full scan, and returns the scan. Repeats both if compaction has changed the topic meanwhile. */
 export async function compareWithScan(
   connection: ConnectionOptions,
@@ -66,8 +60,8 @@ export async function compareWithScan(
   for (let scanned = await scan(connection, topic); ;) {
     const compared = [...scanned].map(async ([key, records]) => {
       const [forwards, backwards] = await Promise.all([
-        collected(keyed.history(key)),
-        collected(keyed.history(key, { backwards: true })),
+        Array.fromAsync(keyed.history(key)),
+        Array.fromAsync(keyed.history(key, { backwards: true })),
       ]);
       return [textOf(forwards), textOf(backwards.reverse())]
         .filter((read) => read !== textOf(records))

@@ -5,8 +5,6 @@ import type { ClusterPlant } from '../cluster/plants/cluster-plant.ts';
 import { rewritingRequests } from '../plants/rewrite-calls.ts';
 
 export interface KeyPlant extends ClusterPlant {
-  /** A seed that finds it. If a change shifts the events, search another one with `--plant`. */
-  readonly seed: number;
   /** Changes an open index. It is called many times for each one. */
   readonly tamper?: (index: KeyIndex) => void;
 }

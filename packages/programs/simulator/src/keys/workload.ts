@@ -1,13 +1,13 @@
 /** The topics of the scenario `keys`, and the comparison of each history with a full scan, also in a restored copy. */
 import { Admin } from '@ottla/admin';
+import { wait } from '@ottla/base';
 import type { Partition } from '@ottla/partitions';
 import { VirtualObjectStore, type VirtualTime } from '@ottla/testing';
 import { NodeStorage } from '@ottla/tiers';
 import type { Violation } from '../checkers/violation.ts';
 import type { Member } from '../cluster/cluster.ts';
 import type { ClusterExtension } from '../cluster/extension.ts';
-import type { ClusterSwarm } from '../cluster/swarm.ts';
-import type { PartitionKey } from '../history/operations.ts';
+import { type ClusterSwarm, fewClients } from '../cluster/swarm.ts';
 import { livingStore } from '../tiers/bucket.ts';
 import { Catalog } from '../workload/catalog.ts';
 import type { Clients } from '../workload/clients.ts';
@@ -50,10 +50,6 @@ export class KeysWorkload implements ClusterExtension {
     for (const [topic, partitions] of this.topics) this.#catalog.add(topic, partitions);
   }
 
-  get keys(): readonly PartitionKey[] {
-    return this.#catalog.keys;
-  }
-
   /** Overrides the drawn configuration: a short run with tiering and backups, and only one default producer and consumer. */
   swarm({ safetyMs, faultEveryMs }: ClusterSwarm): Partial<ClusterSwarm> {
     return {
@@ -70,16 +66,7 @@ export class KeysWorkload implements ClusterExtension {
       compacts: false,
       batchRecordsMax: 12,
       valueBytesMax: 20,
-      partitions: 1,
-      idempotentProducers: 1,
-      plainProducers: 0,
-      sdkProducers: 0,
-      sdkConsumers: 0,
-      administrators: 0,
-      topicRecreators: 0,
-      groupConsumers: 0,
-      classicMembers: 0,
-      assignedMembers: 0,
+      ...fewClients,
     };
   }
 
@@ -116,10 +103,6 @@ export class KeysWorkload implements ClusterExtension {
     );
     const moving = { ...context, catalog: this.#catalog };
     clients.add(context.swarm.replicaAdministrators ?? 0, 'mover', (name) => new ReplicaAdministrator(name, moving));
-  }
-
-  healed(): void {
-    // This workload has no faults of its own.
   }
 
   /** Applies the planted bug, if there is one, to each open key index. */
@@ -201,6 +184,6 @@ export async function configure(
       () => true,
       () => false,
     );
-  while (!(await isSet())) await new Promise<void>((resolve) => void context.timers.after(100, resolve));
+  while (!(await isSet())) await wait(context.timers, 100);
   await admin.close();
 }

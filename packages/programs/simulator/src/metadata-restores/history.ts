@@ -1,6 +1,6 @@
 /** Checks the metadata of a simulated cluster from one restore of a backup to the next. */
 import { imageHash, type MetadataImage } from '@ottla/metadata-core';
-import type { Report } from '../metadata/invariants/invariant.ts';
+import type { Report } from '../checkers/violation.ts';
 
 export class History {
   /** The paths of the keys whose creation was acknowledged. */

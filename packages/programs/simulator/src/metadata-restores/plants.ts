@@ -6,6 +6,8 @@ import type { RpcNetwork, RpcRegistration, RpcStream } from '@ottla/base';
 import { introductionService } from '@ottla/rpc';
 import type { MetadataPlant } from '../metadata/plant.ts';
 import { changedFollower } from '../metadata/plants.ts';
+import { changedPort } from '../plants/changed-port.ts';
+import { interceptCalls } from '../plants/rewrite-calls.ts';
 
 /** After a restore, voters must jump to a new range of Raft terms (a generation). This log does not. */
 const withOldTerms: NonNullable<MetadataPlant['log']> = (log) =>
@@ -28,7 +30,7 @@ export const restorePlants: readonly MetadataPlant[] = [
 
 /** The node asks itself for the checksums of its peers, so it always accepts its own metadata. */
 function withoutChecksums(rpc: RpcNetwork): RpcNetwork {
-  const { path } = introductionService.compareMetadata;
+  const { compareMetadata } = introductionService;
   let own: RpcRegistration | undefined;
   const askItself = (request: unknown): Promise<never> =>
     new Promise((resolve, reject) => {
@@ -36,18 +38,10 @@ function withoutChecksums(rpc: RpcNetwork): RpcNetwork {
       const serving = own?.handler(stream, { peer: 'itself', metadata: new Map(), deadlineMs: undefined });
       serving?.message(request);
     });
-  return {
+  return changedPort(interceptCalls(rpc, compareMetadata, askItself), {
     listen: (options, registrations) => {
-      own = registrations.find(({ method }) => method.path === path) ?? own;
+      own = registrations.find(({ method }) => method.path === compareMetadata.path) ?? own;
       return rpc.listen(options, registrations);
     },
-    channel: (options) => {
-      const channel = rpc.channel(options);
-      return {
-        ...channel,
-        unary: (method, request, call) =>
-          method.path === path ? askItself(request) : channel.unary(method, request, call),
-      };
-    },
-  };
+  });
 }

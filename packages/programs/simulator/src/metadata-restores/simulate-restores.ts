@@ -5,15 +5,12 @@
  * All nodes are brokers. The learners are those without the role `metadata`.
  */
 import { messageOf } from '@ottla/base';
-import type { DiskImage } from '@ottla/testing';
-import { createSeededRandomness, type SeededRandomness } from '@ottla/testing';
-import type { Violation } from '../checkers/violation.ts';
+import { createSeededRandomness, type DiskImage, type SeededRandomness } from '@ottla/testing';
 import { metadataRecoverWithinMs } from '../limits.ts';
 import { callService, flipStoredBit, MetadataCluster } from '../metadata/cluster.ts';
 import type { MetadataPlant } from '../metadata/plant.ts';
 import { drawMetadataSwarm } from '../metadata/swarm.ts';
-import { RunControl, type RunOptions } from '../run-control.ts';
-import type { Timeline } from '../trace/timeline.ts';
+import { RunControl, type RunOptions, type RunOutcome } from '../run-control.ts';
 import { History } from './history.ts';
 import { ManagedNode } from './managed-node.ts';
 
@@ -21,10 +18,10 @@ interface Options extends RunOptions {
   readonly plant?: MetadataPlant | undefined;
 }
 
-interface RestoresResult {
-  readonly violations: readonly Violation[];
-  readonly timeline: Timeline;
-  readonly figures: { readonly nodes: number; readonly generation: number; readonly resets: number };
+interface RestoresResult extends RunOutcome {
+  readonly nodes: number;
+  readonly generation: number;
+  readonly resets: number;
 }
 
 /** A copy of the data directory of every node. */
@@ -45,7 +42,7 @@ class RestoresSimulation {
   readonly #voters: readonly ManagedNode[];
   readonly #learners: readonly ManagedNode[];
   readonly #backups: Backup[] = [];
-  #history = this.#newHistory();
+  #history: History;
   #generation = 0;
   #keyCount = 0;
 
@@ -54,6 +51,7 @@ class RestoresSimulation {
     const chance = createSeededRandomness(options.seed).stream('restores');
     this.#control = control;
     this.#chance = chance;
+    this.#history = new History(control.violate);
     const voters = chance.pick([1, 3, 3, 5]);
     const swarm = { ...drawMetadataSwarm(chance.stream('swarm')), initialVoters: voters };
     const layout = { spares: { running: chance.between(1, 2), later: 0 } };
@@ -77,14 +75,12 @@ class RestoresSimulation {
   }
 
   async run(): Promise<RestoresResult> {
-    const { violations, timeline } = this.#control;
     try {
       await this.#control.within(100 * metadataRecoverWithinMs, 'the run', this.#play());
     } catch (error) {
-      this.#report('liveness', messageOf(error));
+      this.#control.violate('liveness', messageOf(error));
     }
-    const figures = { nodes: this.#nodes.length, generation: this.#generation, resets: this.#resets };
-    return { violations, timeline, figures };
+    return { ...this.#control.outcome, nodes: this.#nodes.length, generation: this.#generation, resets: this.#resets };
   }
 
   get #resets(): number {
@@ -124,7 +120,8 @@ class RestoresSimulation {
     this.#backups.push(backup);
     await this.#writeWithCrashes(this.#nodes);
     await this.#converge();
-    if (this.#resets > resets) this.#report('false-alarm', 'a store was set aside, although none was restored');
+    if (this.#resets > resets)
+      this.#control.violate('false-alarm', 'a store was set aside, although none was restored');
   }
 
   /** Follows the runbook's "Start the nodes from their copies", or with one voter "A damaged metadata store". */
@@ -188,7 +185,7 @@ class RestoresSimulation {
   async #stopAll(reason: string): Promise<void> {
     this.#control.timeline.note('operator', `stops all nodes for ${reason}`);
     await Promise.all(this.#nodes.map((node) => node.end('stop')));
-    this.#history = this.#newHistory();
+    this.#history = new History(this.#control.violate);
   }
 
   /** Causes a random number of writes, snapshots and power losses, so that the old or the restored history may be ahead. */
@@ -242,13 +239,5 @@ class RestoresSimulation {
       }
       await control.pause(pollMs);
     }
-  }
-
-  #newHistory(): History {
-    return new History((invariant, message) => this.#report(invariant, message));
-  }
-
-  #report(invariant: string, message: string): void {
-    this.#control.report({ invariant, message });
   }
 }

@@ -2,10 +2,10 @@
 import type { MetadataCommand, ReplyTo, SubmitResult } from '@ottla/metadata-core';
 import type { SeededRandomness, VirtualTime } from '@ottla/testing';
 import type { Recorder } from '../checkers/linearizability/recorder.ts';
+import type { Report } from '../checkers/violation.ts';
 import type { MetadataCluster } from './cluster.ts';
 import type { Acknowledged } from './invariants/acknowledged.ts';
 import type { FencingTokens } from './invariants/fencing-tokens.ts';
-import type { Report } from './invariants/invariant.ts';
 import type { SessionsKept } from './invariants/sessions.ts';
 import type { RevisionsKnown } from './invariants/watches.ts';
 import type { ClientAccess, MetadataPlant } from './plant.ts';
@@ -29,6 +29,12 @@ export interface ClientContext {
   readonly served: (client: string) => void;
 }
 
+/** One client, with its own random numbers. */
+export interface Client extends ClientContext {
+  readonly name: string;
+  readonly chance: SeededRandomness;
+}
+
 /** A running node as its clients see it. They call its metadata service directly, without gRPC. */
 export interface ServingNode {
   readonly access: ClientAccess;
@@ -37,7 +43,7 @@ export interface ServingNode {
 }
 
 /** A random running node; undefined if there is none. */
-export function anyNode({ cluster, plant }: ClientContext, chance: SeededRandomness): ServingNode | undefined {
+export function anyNode({ cluster, plant, chance }: Client): ServingNode | undefined {
   const { running } = cluster;
   if (running.length === 0) return undefined;
   const { node, ended } = chance.pick(running).machine;

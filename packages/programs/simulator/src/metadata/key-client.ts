@@ -9,32 +9,27 @@ import type {
   TransactCall,
 } from '../checkers/linearizability/key-call.ts';
 import type { OpenCall } from '../checkers/linearizability/recorder.ts';
-import { anyNode, type ClientContext, type ServingNode, submitted } from './client-context.ts';
+import { anyNode, type Client, type ServingNode, submitted } from './client-context.ts';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 export const keysPrefix = '/lin/';
 
-export async function keyClient(name: string, context: ClientContext, chance: SeededRandomness): Promise<void> {
+export async function keyClient(client: Client): Promise<void> {
+  const { chance } = client;
   const seen = new Map<string, KeyView | null>();
-  for (let count = 0; !context.isOver(); count += 1) {
-    await context.pause(chance.below(context.swarm.thinkMs * 2));
-    const node = anyNode(context, chance);
+  for (let count = 0; !client.isOver(); count += 1) {
+    await client.pause(chance.below(client.swarm.thinkMs * 2));
+    const node = anyNode(client);
     if (node === undefined) continue;
-    const group = chance.below(context.swarm.groups);
+    const group = chance.below(client.swarm.groups);
     const path = `${keysPrefix}${group}/${chance.below(3)}`;
     const choice = chance.below(10);
-    if (choice < 3) await read(context, name, node, { kind: 'get', path, stale: chance.chance(0.3) }, seen);
+    if (choice < 3) await read(client, node, { kind: 'get', path, stale: chance.chance(0.3) }, seen);
     else if (choice === 3)
-      await read(
-        context,
-        name,
-        node,
-        { kind: 'list', prefix: `${keysPrefix}${group}/`, stale: chance.chance(0.2) },
-        seen,
-      );
+      await read(client, node, { kind: 'list', prefix: `${keysPrefix}${group}/`, stale: chance.chance(0.2) }, seen);
     else
-      await transact(context, name, node, drawTransact(chance, { name: `${name}.${count}`, path, group, seen }), seen);
+      await transact(client, node, drawTransact(chance, { name: `${client.name}.${count}`, path, group, seen }), seen);
   }
 }
 
@@ -69,13 +64,12 @@ function conditionOn(path: string, view: KeyView | null, chance: SeededRandomnes
 }
 
 async function read(
-  context: ClientContext,
-  name: string,
+  client: Client,
   { access, ended }: ServingNode,
   request: ReadCall,
   seen: Map<string, KeyView | null>,
 ): Promise<void> {
-  const call = context.recorder.call(name, request);
+  const call = client.recorder.call(client.name, request);
   const isNew = request.stale || (await Promise.race([access.caughtUp(), ended.then(() => false)]));
   if (!isNew) {
     call.refused();
@@ -91,17 +85,16 @@ async function read(
     const { keys } = listKeys(image, { prefix: request.prefix, after: undefined, limit: 1_000 });
     call.responded({ kind: 'list', revision, keys: keys.map((key) => ({ ...someView(key), path: key.path })) });
   }
-  if (!request.stale) context.served(name);
+  if (!request.stale) client.served(client.name);
 }
 
 async function transact(
-  context: ClientContext,
-  name: string,
+  client: Client,
   node: ServingNode,
   request: TransactCall,
   seen: Map<string, KeyView | null>,
 ): Promise<void> {
-  const call: OpenCall = context.recorder.call(name, request);
+  const call: OpenCall = client.recorder.call(client.name, request);
   const result = await submitted(node, commandOf(request));
   if (result?.kind !== 'committed') {
     if (result?.kind === 'refused') call.refused();
@@ -115,7 +108,7 @@ async function transact(
   }
   for (const { path, key } of results) seen.set(path, viewOf(key));
   call.responded({ kind: 'transact', held, revision, before: results.map(({ previous }) => viewOf(previous)) });
-  context.served(name);
+  client.served(client.name);
 }
 
 function commandOf({ conditions, operations, otherwise }: TransactCall): Transact {

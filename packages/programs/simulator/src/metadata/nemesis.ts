@@ -156,7 +156,7 @@ export class MetadataNemesis {
       return;
     }
     const message = `${member.host} with an intact disk does not start: ${messageOf(result.error)}`;
-    this.#options.control.report({ invariant: 'start', message });
+    this.#options.control.violate('start', message);
   }
 
   async #changeMembers(change: () => Promise<void>): Promise<void> {
@@ -180,7 +180,7 @@ export class MetadataNemesis {
     const { kind } = await machine.start();
     this.#busy.delete(member);
     if (kind === 'up' && fault === 'wipe' && !trustsEmptyDisks)
-      control.report({ invariant: 'damage-told', message: `${host} has lost its data and starts as if it had none` });
+      control.violate('damage-told', `${host} has lost its data and starts as if it had none`);
     if (kind === 'up') return;
     cluster.retire(member);
     this.#note(`${host} is lost: ${fault}`);

@@ -1,17 +1,17 @@
 /** Clients that watch keys at changing nodes, create topics, and register brokers. */
 import type { BrokerId } from '@ottla/base';
 import type { Revision } from '@ottla/metadata-core';
-import type { SeededRandomness } from '@ottla/testing';
-import { anyNode, type ClientContext, submitted } from './client-context.ts';
+import { anyNode, type Client, submitted } from './client-context.ts';
 import { WatchRevisions } from './invariants/watches.ts';
 import { keysPrefix } from './key-client.ts';
 
 /** Watches for a while, then resumes at another node from its position. */
-export async function watcher(_name: string, context: ClientContext, chance: SeededRandomness): Promise<void> {
-  const reported = new WatchRevisions(context.revisions, context.report);
-  while (!context.isOver()) {
-    await context.pause(chance.below(context.swarm.thinkMs * 2) + 1);
-    const node = anyNode(context, chance);
+export async function watcher(client: Client): Promise<void> {
+  const { chance } = client;
+  const reported = new WatchRevisions(client.revisions, client.report);
+  while (!client.isOver()) {
+    await client.pause(chance.below(client.swarm.thinkMs * 2) + 1);
+    const node = anyNode(client);
     if (node === undefined) continue;
     const watch = node.access.watch(
       { prefixes: [keysPrefix], elections: [] },
@@ -22,47 +22,42 @@ export async function watcher(_name: string, context: ClientContext, chance: See
     void node.ended.then(() => {
       life.isOver = true;
     });
-    const isGone = (): boolean => life.isOver || context.isOver();
+    const isGone = (): boolean => life.isOver || client.isOver();
     for (let pollsLeft = chance.between(1, 40); pollsLeft > 0 && watch !== undefined && !isGone(); pollsLeft -= 1) {
       for (let batch = watch.take(); batch !== undefined; batch = watch.take()) reported.took(batch);
-      await context.pause(chance.below(context.swarm.thinkMs * 2) + 1);
+      await client.pause(chance.below(client.swarm.thinkMs * 2) + 1);
     }
     watch?.close();
     reported.broken();
   }
 }
 
-export async function topicMaker(name: string, context: ClientContext, chance: SeededRandomness): Promise<void> {
-  for (let count = 0; !context.isOver(); count += 1) {
-    await context.pause(chance.below(context.swarm.thinkMs * 10));
-    const node = anyNode(context, chance);
+export async function topicMaker(client: Client): Promise<void> {
+  for (let count = 0; !client.isOver(); count += 1) {
+    await client.pause(client.chance.below(client.swarm.thinkMs * 10));
+    const node = anyNode(client);
     if (node === undefined) continue;
-    if (count % 4 === 0) await register(name, context, chance);
-    else await createTopic(`${name}-${count}`, name, context, chance);
+    if (count % 4 === 0) await register(client);
+    else await createTopic(`${client.name}-${count}`, client);
   }
 }
 
-async function createTopic(
-  topic: string,
-  name: string,
-  context: ClientContext,
-  chance: SeededRandomness,
-): Promise<void> {
-  const node = anyNode(context, chance);
+async function createTopic(topic: string, client: Client): Promise<void> {
+  const node = anyNode(client);
   if (node === undefined) return;
   const request = { name: topic, partitions: 1, replicationFactor: 1, assignments: [], configs: new Map() };
   const result = await submitted(node, { kind: 'createTopics', topics: [request], validateOnly: false });
-  if (result?.kind === 'refused') context.acknowledged.topic(topic, 'refused');
+  if (result?.kind === 'refused') client.acknowledged.topic(topic, 'refused');
   if (result?.kind !== 'committed') return;
-  context.acknowledged.topic(topic, result.reply.topics[0]?.outcome.code === 0 ? 'committed' : 'refused');
-  context.served(name);
+  client.acknowledged.topic(topic, result.reply.topics[0]?.outcome.code === 0 ? 'committed' : 'refused');
+  client.served(client.name);
 }
 
-async function register(name: string, context: ClientContext, chance: SeededRandomness): Promise<void> {
-  const node = anyNode(context, chance);
+async function register(client: Client): Promise<void> {
+  const node = anyNode(client);
   if (node === undefined) return;
-  const brokerId = (100 + chance.below(3)) as BrokerId;
-  const incarnationId = Array.from({ length: 32 }, () => chance.below(16).toString(16)).join('');
+  const brokerId = (100 + client.chance.below(3)) as BrokerId;
+  const incarnationId = Array.from({ length: 32 }, () => client.chance.below(16).toString(16)).join('');
   const command = {
     kind: 'registerBroker',
     brokerId,
@@ -73,5 +68,5 @@ async function register(name: string, context: ClientContext, chance: SeededRand
   } as const;
   const result = await submitted(node, command);
   if (result?.kind === 'committed' && result.reply.outcome.code === 0)
-    context.acknowledged.given(`epoch ${result.reply.brokerEpoch}`, `${name} ${incarnationId}`);
+    client.acknowledged.given(`epoch ${result.reply.brokerEpoch}`, `${client.name} ${incarnationId}`);
 }

@@ -2,34 +2,34 @@
  * Planted bugs of the metadata cluster. Each wraps an interface between the service and its ports, or between the
  * service and its clients. The checks must find each of these deliberate bugs; its `swarm` overrides the drawn configuration to help.
  */
-import type { FileSystem } from '@ottla/base';
+import { changedFiles, type FileSystem } from '@ottla/base';
 import type { Watch } from '@ottla/metadata-core';
 import type { CommittedEntry, LogFollower, LogSnapshot, ReplicatedLog } from '@ottla/metadata-service';
 import { foundingService, MeetVerdict } from '@ottla/rpc';
-import { interceptCalls } from '../plants/intercept-calls.ts';
-import { unsyncedMetadata } from '../plants/store-plants.ts';
-import { changedFiles } from '../plants/wrap-files.ts';
-import type { ClientAccess, MetadataPlant } from './plant.ts';
-import { respondsFromSpeculation, speculates } from './speculation-plant.ts';
+import { changedPort } from '../plants/changed-port.ts';
+import { interceptCalls } from '../plants/rewrite-calls.ts';
+import { withoutSyncs } from '../plants/store-plants.ts';
+import type { MetadataPlant } from './plant.ts';
+import { respondsFromSpeculation, withCommandsInFlight } from './speculation-plant.ts';
 import { lateSnapshots } from './trim-plant.ts';
 
 export const metadataPlants: readonly MetadataPlant[] = [
   {
     name: 'read-without-read-index',
     mistake: 'a read returns the state of this node without a read index from the leader (FAULT-22, FAULT-23)',
-    access: (access) => changedAccess(access, { caughtUp: () => Promise.resolve(true) }),
+    access: (access) => changedPort(access, { caughtUp: () => Promise.resolve(true) }),
   },
   {
     name: 'unverified-replies',
     mistake: 'a reply without a change is returned without a check that this node is still the leader',
-    log: (log) => changedLog(log, { caughtUp: () => Promise.resolve(true) }),
+    log: (log) => changedPort(log, { caughtUp: () => Promise.resolve(true) }),
     swarm: { faults: ['pause', 'isolate'], faultEveryMs: 300 },
   },
   {
     name: 'reply-before-commit',
     mistake: 'a command is acknowledged when it is proposed',
     log: (log) =>
-      changedLog(log, {
+      changedPort(log, {
         propose: (bytes) => {
           void log.propose(bytes);
           return Promise.resolve({ kind: 'committed', position: (log.member?.status().lastIndex ?? 0) as never });
@@ -40,7 +40,7 @@ export const metadataPlants: readonly MetadataPlant[] = [
     name: 'unknown-reported-as-refused',
     mistake: 'a command whose leader was deposed is reported as refused',
     log: (log) =>
-      changedLog(log, {
+      changedPort(log, {
         propose: async (bytes) => {
           const ended = await log.propose(bytes);
           return ended.kind === 'unknown' ? { kind: 'refused', reason: 'notLeader' } : ended;
@@ -51,11 +51,8 @@ export const metadataPlants: readonly MetadataPlant[] = [
   {
     name: 'speculative-replies',
     mistake: 'a reply without a change is returned before the commands on which it was planned are committed',
-    log: (log) => {
-      const { propose, proposed } = speculates(log);
-      return proposed(changedLog(log, { propose }));
-    },
-    access: (access, log) => changedAccess(access, { submit: respondsFromSpeculation(access, log) }),
+    log: withCommandsInFlight,
+    access: (access, log) => changedPort(access, { submit: respondsFromSpeculation(access, log) }),
     swarm: { faults: ['isolate', 'power-loss', 'transfer'], faultEveryMs: 300 },
   },
   {
@@ -71,7 +68,7 @@ export const metadataPlants: readonly MetadataPlant[] = [
   {
     name: 'snapshot-with-older-state',
     mistake: 'a snapshot has less data than its position says',
-    log: (log) => changedLog(log, { saveSnapshot: savesOlderState(log) }),
+    log: (log) => changedPort(log, { saveSnapshot: savesOlderState(log) }),
     swarm: { faults: ['power-loss', 'clean-stop', 'snapshot'], snapshotEveryMs: 400, retainedEntries: 2 },
   },
   {
@@ -83,13 +80,13 @@ export const metadataPlants: readonly MetadataPlant[] = [
   {
     name: 'keep-alives-ignored',
     mistake: 'a keep-alive is confirmed, but does not reach the session clock',
-    access: (access) => changedAccess(access, { keepAlive: () => Promise.resolve('alive') }),
+    access: (access) => changedPort(access, { keepAlive: () => Promise.resolve('alive') }),
   },
   {
     name: 'watch-resumes-too-late',
     mistake: 'a resumed watch starts with the next change',
     access: (access) =>
-      changedAccess(access, {
+      changedPort(access, {
         watch: (filter, _after, ready) => access.watch(filter, access.image().coordination.revision, ready),
       }),
   },
@@ -97,14 +94,14 @@ export const metadataPlants: readonly MetadataPlant[] = [
     name: 'restarted-watch-without-a-key',
     mistake: 'a watch that restarts does not get one key',
     access: (access) =>
-      changedAccess(access, {
+      changedPort(access, {
         watch: (filter, after, ready) => withoutFirstKey(access.watch(filter, after, ready)),
       }),
   },
   {
     name: 'unsynced-entries',
     mistake: 'entries and votes are confirmed before they are synced (FAULT-14, FAULT-16)',
-    keyValueStores: unsyncedMetadata.keyValueStores ?? ((stores) => stores),
+    keyValueStores: withoutSyncs,
     swarm: { faults: ['power-loss', 'power-loss-of-all'], faultEveryMs: 300 },
   },
   {
@@ -117,7 +114,8 @@ export const metadataPlants: readonly MetadataPlant[] = [
     name: 'wiped-node-votes',
     mistake: 'an initial voter whose store is empty starts as if it were new, without asking the others (FAULT-27)',
     files: forgettingFirstStart,
-    rpc: (rpc) => interceptCalls(rpc, foundingService.meet, { verdict: MeetVerdict.remembered, reason: '' }),
+    rpc: (rpc) =>
+      interceptCalls(rpc, foundingService.meet, () => Promise.resolve({ verdict: MeetVerdict.remembered, reason: '' })),
     trustsEmptyDisks: true,
     swarm: { initialVoters: 3, faults: ['wipe'], faultEveryMs: 300 },
   },
@@ -129,10 +127,6 @@ export const metadataPlants: readonly MetadataPlant[] = [
   },
 ];
 
-export function findMetadataPlant(name: string): MetadataPlant | undefined {
-  return metadataPlants.find((plant) => plant.name === name);
-}
-
 /** `node.json` records that the node has created its store, and has had peers. Without both, an empty store looks like a new one. */
 function forgettingFirstStart(files: FileSystem): FileSystem {
   const readFile = async (path: string): Promise<Uint8Array> => {
@@ -141,40 +135,15 @@ function forgettingFirstStart(files: FileSystem): FileSystem {
     const identity = JSON.parse(new TextDecoder().decode(bytes)) as object;
     return new TextEncoder().encode(JSON.stringify({ ...identity, initialised: false, peers: undefined }));
   };
-  return changedFiles(files, { calls: { readFile } });
-}
-
-function changedAccess(access: ClientAccess, changes: Partial<ClientAccess>): ClientAccess {
-  return {
-    submit: (command, options) => access.submit(command, options),
-    caughtUp: () => access.caughtUp(),
-    keepAlive: (session) => access.keepAlive(session),
-    watch: (filter, after, ready) => access.watch(filter, after, ready),
-    image: () => access.image(),
-    ...changes,
-  };
+  return changedFiles(files, { readFile });
 }
 
 function withoutFirstKey(watch: Watch | undefined): Watch | undefined {
   if (watch === undefined) return undefined;
-  return {
-    get hasLostLeader() {
-      return watch.hasLostLeader;
-    },
+  return changedPort(watch, {
     take: () => {
       const batch = watch.take();
       return batch?.restarted === true ? { ...batch, keys: batch.keys.slice(1) } : batch;
-    },
-    close: () => watch.close(),
-  };
-}
-
-/** Replaces some functions of a log. */
-function changedLog(log: ReplicatedLog, changes: Partial<ReplicatedLog>): ReplicatedLog {
-  return new Proxy(log, {
-    get: (target, name) => {
-      const value: unknown = Reflect.get(name in changes ? changes : target, name);
-      return typeof value === 'function' ? (value.bind(target) as unknown) : value;
     },
   });
 }
@@ -184,7 +153,7 @@ export function changedFollower(
   log: ReplicatedLog,
   change: (follower: LogFollower) => Partial<LogFollower>,
 ): ReplicatedLog {
-  return changedLog(log, {
+  return changedPort(log, {
     start: (follower) =>
       log.start({
         installSnapshot: (snapshot) => follower.installSnapshot(snapshot),

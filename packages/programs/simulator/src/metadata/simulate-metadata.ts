@@ -5,17 +5,14 @@
  *   start ─▶ safety phase (clients and faults) ─▶ end of faults ─▶ all clients get responses again ─▶ clients end
  *     ─▶ abandoned sessions have expired ─▶ all nodes have the same state ─▶ checkers
  */
-import { messageOf } from '@ottla/base';
 import { imageHash } from '@ottla/metadata-core';
 import type { MetadataService, ReplicatedLog } from '@ottla/metadata-service';
 import { createSeededRandomness, type SeededRandomness } from '@ottla/testing';
 import { checkLinearizability } from '../checkers/linearizability/check-linearizability.ts';
 import { checkRevisions } from '../checkers/linearizability/check-revisions.ts';
 import { Recorder } from '../checkers/linearizability/recorder.ts';
-import type { Violation } from '../checkers/violation.ts';
 import { metadataCallsMin, metadataRecoverWithinMs, metadataStartWithinMs, recoveryCheckMs } from '../limits.ts';
-import { RunControl, type RunOptions } from '../run-control.ts';
-import type { Timeline } from '../trace/timeline.ts';
+import { RunControl, type RunOptions, type RunOutcome } from '../run-control.ts';
 import type { ClientContext } from './client-context.ts';
 import { MetadataCluster } from './cluster.ts';
 import { Acknowledged } from './invariants/acknowledged.ts';
@@ -36,9 +33,7 @@ export interface MetadataSimulationOptions extends RunOptions {
   readonly hasStandbys?: boolean;
 }
 
-export interface MetadataSimulationResult {
-  readonly hash: string;
-  readonly violations: readonly Violation[];
+export interface MetadataSimulationResult extends RunOutcome {
   readonly virtualMs: number;
   readonly calls: number;
   readonly responded: number;
@@ -46,7 +41,6 @@ export interface MetadataSimulationResult {
   readonly lives: number;
   readonly replacedVoters: number;
   readonly faults: readonly string[];
-  readonly timeline: Timeline;
 }
 
 export function simulateMetadata(options: MetadataSimulationOptions): Promise<MetadataSimulationResult> {
@@ -64,7 +58,7 @@ class MetadataSimulation {
   readonly #served = new Set<string>();
   readonly #context: ClientContext;
   readonly #standbys: Standbys;
-  readonly #checkEqualStates = equalStates((invariant, message) => this.#report(invariant, message));
+  readonly #checkEqualStates = equalStates((invariant, message) => this.#control.violate(invariant, message));
   readonly #clients: Promise<void>[] = [];
   readonly #clientsToServe: string[] = [];
   #moment = 0;
@@ -81,7 +75,7 @@ class MetadataSimulation {
     this.#chance = chance;
     const swarm = { ...drawMetadataSwarm(chance.stream('swarm')), ...plant?.swarm };
     this.#swarm = options.hasStandbys === true ? withStandbys(swarm, chance.stream('standbys')) : swarm;
-    const report = (invariant: string, message: string): void => this.#report(invariant, message);
+    const report = control.violate;
     // Each call returns a different time, so that calls within one event have an order too.
     this.#recorder = new Recorder({
       now: () => (this.#moment += 1),
@@ -119,7 +113,7 @@ class MetadataSimulation {
       revisions: new RevisionsKnown(keysPrefix, report),
       report,
       note: (what) => timeline.note('cluster', what),
-      pause: (delayMs) => control.pause(delayMs),
+      pause: control.pause,
       isOver: () => this.#isOver,
       served: (client) => void this.#served.add(client),
     };
@@ -127,18 +121,13 @@ class MetadataSimulation {
   }
 
   async run(): Promise<MetadataSimulationResult> {
-    const { time, timeline, violations } = this.#control;
+    const { time, timeline } = this.#control;
     timeline.note('world', `seed ${this.#options.seed}: ${JSON.stringify(this.#swarm)}`);
-    try {
-      await this.#play();
-    } catch (error) {
-      this.#report('run', `the run broke off: ${messageOf(error)}`);
-    }
+    await this.#control.play(this.#play());
     const history = this.#recorder.history();
     this.#evaluate(history);
     return {
-      hash: timeline.hash,
-      violations,
+      ...this.#control.outcome,
       virtualMs: time.elapsedMs,
       calls: history.length,
       responded: this.#recorder.responded,
@@ -146,7 +135,6 @@ class MetadataSimulation {
       lives: this.#startCount,
       replacedVoters: this.#standbys.replacements,
       faults: this.#swarm.faults,
-      timeline,
     };
   }
 
@@ -163,12 +151,12 @@ class MetadataSimulation {
     this.#served.clear();
     const isServed = await this.#until(() => this.#clientsToServe.every((name) => this.#served.has(name)));
     if (!isServed)
-      this.#report(
+      this.#control.violate(
         'liveness',
         `not served again: ${this.#clientsToServe.filter((name) => !this.#served.has(name)).join(', ')}`,
       );
     if (!(await this.#until(() => this.#recorder.responded >= metadataCallsMin)))
-      this.#report('traffic', `only ${this.#recorder.responded} calls had a response`);
+      this.#control.violate('traffic', `only ${this.#recorder.responded} calls had a response`);
     this.#isOver = true;
     await control.within(metadataRecoverWithinMs, 'clients end', Promise.all(this.#clients));
     await this.#settle();
@@ -188,7 +176,9 @@ class MetadataSimulation {
     for (const [index, kind] of wanted.entries()) {
       const name = `${kind}${index}`;
       if (kind !== 'watcher') this.#clientsToServe.push(name);
-      this.#clients.push(kinds[kind as keyof typeof kinds](name, this.#context, this.#chance.stream(name)));
+      this.#clients.push(
+        kinds[kind as keyof typeof kinds]({ ...this.#context, name, chance: this.#chance.stream(name) }),
+      );
     }
   }
 
@@ -208,10 +198,10 @@ class MetadataSimulation {
     const images = () => this.#cluster.members.flatMap(({ machine }) => machine.node?.metadata.image() ?? []);
     const openSessions = () => Math.max(0, ...images().map((image) => image.coordination.sessions.size));
     if (!(await this.#until(() => openSessions() === 0)))
-      this.#report('sessions', `${openSessions()} sessions without keep-alives have not ended`);
+      this.#control.violate('sessions', `${openSessions()} sessions without keep-alives have not ended`);
     const hashes = () => new Set(images().map(imageHash));
     if (!(await this.#until(() => hashes().size === 1)))
-      this.#report('equal-states', `in the end there are ${hashes().size} different images`);
+      this.#control.violate('equal-states', `in the end there are ${hashes().size} different images`);
     const [image] = images();
     if (image !== undefined) this.#context.acknowledged.check(image);
     this.#context.note(`in the end ${[...hashes()].join(' ')}`);
@@ -219,10 +209,11 @@ class MetadataSimulation {
 
   #evaluate(history: ReturnType<Recorder['history']>): void {
     const verdict = checkLinearizability(history);
-    if (verdict.kind === 'illegal') this.#report('linearizability', verdict.message);
+    if (verdict.kind === 'illegal') this.#control.violate('linearizability', verdict.message);
     // An undecided search must be reported, but does not count as finding a planted bug.
-    if (verdict.kind === 'undecided' && this.#options.plant === undefined) this.#report('undecided', verdict.message);
-    for (const problem of checkRevisions(history)) this.#report('revisions', problem);
+    if (verdict.kind === 'undecided' && this.#options.plant === undefined)
+      this.#control.violate('undecided', verdict.message);
+    for (const problem of checkRevisions(history)) this.#control.violate('revisions', problem);
   }
 
   /** Passes each image that this process publishes to the invariant checks, also those from the replay of its log. */
@@ -238,10 +229,6 @@ class MetadataSimulation {
       sessions.published(published);
       revisions.published(published);
     });
-  }
-
-  #report(invariant: string, message: string): void {
-    this.#control.report({ invariant, message });
   }
 
   #until(goal: () => boolean): Promise<boolean> {

@@ -1,29 +1,24 @@
 /** The planted bug in which a node responds from the state after its commands in flight, as if they were committed. */
 import { decodeRecords, type MetadataImage, type PlanContext, plan, replayAll } from '@ottla/metadata-core';
 import type { ReplicatedLog } from '@ottla/metadata-service';
+import { changedPort } from '../plants/changed-port.ts';
 import type { ClientAccess } from './plant.ts';
 
 /** The commands in flight of each log. */
 const inFlightByLog = new WeakMap<ReplicatedLog, Uint8Array[]>();
 
-/** Wraps a log to record its commands in flight. `proposed` registers the wrapped log for them. */
-export function speculates(log: ReplicatedLog): {
-  readonly propose: ReplicatedLog['propose'];
-  readonly proposed: (known: ReplicatedLog) => ReplicatedLog;
-} {
+/** Wraps a log to record its commands in flight. */
+export function withCommandsInFlight(log: ReplicatedLog): ReplicatedLog {
   const inFlight: Uint8Array[] = [];
-  return {
-    propose: (bytes) => {
-      const ended = log.propose(bytes);
-      inFlight.push(bytes);
-      void ended.then(() => inFlight.splice(inFlight.indexOf(bytes), 1));
-      return ended;
-    },
-    proposed: (known) => {
-      inFlightByLog.set(known, inFlight);
-      return known;
-    },
+  const propose: ReplicatedLog['propose'] = (bytes) => {
+    const ended = log.propose(bytes);
+    inFlight.push(bytes);
+    void ended.then(() => inFlight.splice(inFlight.indexOf(bytes), 1));
+    return ended;
   };
+  const wrapped = changedPort(log, { propose });
+  inFlightByLog.set(wrapped, inFlight);
+  return wrapped;
 }
 
 export function respondsFromSpeculation(access: ClientAccess, log: ReplicatedLog): ClientAccess['submit'] {

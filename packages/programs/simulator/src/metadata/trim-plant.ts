@@ -3,6 +3,7 @@
  * were deleted.
  */
 import type { KeyValueOperation, KeyValueStores } from '@ottla/base';
+import { changedPort } from '../plants/changed-port.ts';
 
 /** The number of batches that are written before the snapshot. */
 const batchesBefore = 4;
@@ -16,10 +17,7 @@ export function lateSnapshots(stores: KeyValueStores): KeyValueStores {
       const store = await stores.open(path);
       let late: readonly KeyValueOperation[] = [];
       let batches = 0;
-      return {
-        get: (key) => store.get(key),
-        entries: (range) => store.entries(range),
-        close: () => store.close(),
+      return changedPort(store, {
         batch: async (operations, options) => {
           if (late.length === 0 && isOwnSnapshot(operations)) {
             late = operations.filter(isOfSnapshot);
@@ -35,7 +33,7 @@ export function lateSnapshots(stores: KeyValueStores): KeyValueStores {
           late = [];
           if (due.length > 0) await store.batch(due, options);
         },
-      };
+      });
     },
   };
 }

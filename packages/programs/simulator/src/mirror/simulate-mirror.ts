@@ -6,14 +6,13 @@
  *
  * In half of the runs the promotion is forced during the faults, and the source goes on.
  */
-import { messageOf, type TopicId } from '@ottla/base';
+import type { TopicId } from '@ottla/base';
 import type { MirrorRules } from '@ottla/mirror';
 import type { Partition } from '@ottla/partitions';
 import { createSeededRandomness, type SeededRandomness } from '@ottla/testing';
 import { unsettled } from '../cluster/invariants/full-isr.ts';
 import { ClusterNemesis } from '../cluster/nemesis.ts';
-import { NewestStates } from '../cluster/replicas.ts';
-import type { ClusterSimulationResult } from '../cluster/simulate-cluster.ts';
+import { type ClusterSimulationResult, clusterResult } from '../cluster/simulate-cluster.ts';
 import { type ClusterSwarm, drawClusterSwarm } from '../cluster/swarm.ts';
 import { History, partitionKey } from '../history/history.ts';
 import { clusterRecoverWithinMs, recoveryCheckMs } from '../limits.ts';
@@ -76,24 +75,13 @@ class MirrorSimulation {
   }
 
   async run(): Promise<ClusterSimulationResult> {
-    const { time, timeline, violations } = this.#control;
-    try {
-      await this.#play();
-    } catch (error) {
-      this.#control.report({ invariant: 'run', message: `the run broke off: ${messageOf(error)}` });
-    }
-    const members = [...this.#source.cluster.all, ...this.#target.cluster.all];
-    return {
-      hash: timeline.hash,
-      violations,
-      virtualMs: time.elapsedMs,
+    await this.#control.play(this.#play());
+    return clusterResult(this.#control, [...this.#source.cluster.all, ...this.#target.cluster.all], {
       acknowledgedRecords: this.#partitions.reduce((sum, { endOffset }) => sum + endOffset, 0),
       polledRecords: this.#comparedRecords,
-      starts: members.reduce((sum, { machine }) => sum + machine.starts, 0),
       faults: this.#swarm.faults,
       events: this.#history.tally.counts,
-      timeline,
-    };
+    });
   }
 
   async #play(): Promise<void> {
@@ -228,11 +216,14 @@ class MirrorSimulation {
       const leader = this.#target.leader(topic, index);
       if (leader === undefined) continue;
       if (leader.log.firstUnstableOffset !== undefined)
-        this.#violate('mirror-sealed', `${topic}-${index} has an open transaction`);
+        this.#control.violate('mirror-sealed', `${topic}-${index} has an open transaction`);
       for (const producerId of producerIds.filter((id) => id % 2 === parity)) {
         const outcome = appendRecords(leader, { records: [['new', 'new']], timestampMs, producerId, baseSequence: 0 });
         if (outcome.kind !== 'appended')
-          this.#violate('mirror-sealed', `${topic}-${index}, new producer ${producerId}: ${JSON.stringify(outcome)}`);
+          this.#control.violate(
+            'mirror-sealed',
+            `${topic}-${index}, new producer ${producerId}: ${JSON.stringify(outcome)}`,
+          );
       }
     }
   }
@@ -257,7 +248,7 @@ class MirrorSimulation {
         while (!(await this.#check(one, replica))) await this.#control.pause(recoveryCheckMs);
         const copiedEnd = Math.min(this.#copiedEnd(one), replica.highWatermark);
         if (copiedEnd > one.endOffset)
-          this.#violate(
+          this.#control.violate(
             'mirror-equal-offsets',
             `${one.topic}-${one.index} has copied up to ${copiedEnd}, the source ends at ${one.endOffset}`,
           );
@@ -277,8 +268,7 @@ class MirrorSimulation {
     if (contents === undefined) return false;
     this.#observe(one);
     this.#comparedRecords += contents.values.size;
-    const violation = one.check(contents, copiedEnd);
-    if (violation !== undefined) this.#control.report(violation);
+    this.#control.report(one.check(contents, copiedEnd));
     return true;
   }
 
@@ -295,7 +285,7 @@ class MirrorSimulation {
   #mustNotBeStopped(): void {
     for (const { name, mirror } of this.#target.image.topics.values())
       if (mirror !== undefined && mirror.reason !== '')
-        this.#violate('mirror-liveness', `${name} has stopped: ${mirror.reason}`);
+        this.#control.violate('mirror-liveness', `${name} has stopped: ${mirror.reason}`);
   }
 
   #firstProblem(problemOf: (one: SourcePartition) => string | undefined): string | undefined {
@@ -308,7 +298,7 @@ class MirrorSimulation {
 
   async #until(invariant: string, problem: () => string | undefined): Promise<void> {
     if (await this.#control.until(clusterRecoverWithinMs, recoveryCheckMs, () => problem() === undefined)) return;
-    this.#violate(invariant, `after ${clusterRecoverWithinMs} ms: ${problem()}`);
+    this.#control.violate(invariant, `after ${clusterRecoverWithinMs} ms: ${problem()}`);
     throw new Error('the clusters do not recover');
   }
 
@@ -316,26 +306,16 @@ class MirrorSimulation {
     await this.#control.within(clusterRecoverWithinMs, what, work);
   }
 
-  #violate(invariant: string, message: string): void {
-    this.#control.report({ invariant, message });
-  }
-
   #createFaultInjector({ name, cluster }: Site, other: Site): ClusterNemesis {
-    const control = this.#control;
     return new ClusterNemesis({
       cluster,
-      time: control.time,
+      control: this.#control,
       history: this.#history,
       chance: this.#chance.stream(`nemesis of ${name}`),
       // Faults are less frequent than usual, because the copy advances only while both clusters work.
       swarm: { ...this.#swarm, faultEveryMs: this.#swarm.faultEveryMs + 500 },
-      note: (what) => control.timeline.note('nemesis', what),
-      pause: (delayMs) => control.pause(delayMs),
-      states: new NewestStates(cluster.all),
       keys: () => this.#keys,
       clients: () => other.cluster.hosts,
-      killClient: () => undefined,
-      extension: undefined,
     });
   }
 }

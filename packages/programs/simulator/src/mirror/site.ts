@@ -86,7 +86,7 @@ export class Site {
         return Promise.resolve(mirroring);
       },
       onError: (message) => {
-        if (swarm.faults.length === 0) control.report({ invariant: 'error-without-fault', message });
+        if (swarm.faults.length === 0) control.violate('error-without-fault', message);
       },
     });
   }

@@ -63,11 +63,8 @@ async function standIn(site: Site): Promise<void> {
   await site.excuseVictim();
   await site.settle();
   const kept = await site.recordsOf(victim, { setAside: true });
-  const violation = lostFrom(
-    `the directory of ${victim.host}`,
-    onlyOnOriginal.filter((id) => !kept.has(id)),
-  );
-  if (violation !== undefined) control.report(violation);
+  const lost = onlyOnOriginal.filter((id) => !kept.has(id));
+  control.report(lostFrom(`the directory of ${victim.host}`, lost));
 }
 
 /** The victim's disk is reverted to an older snapshot. */
@@ -124,8 +121,7 @@ async function otherCluster(site: Site): Promise<void> {
   await control.pass(5000);
   state.isOver = true;
   stranger.machine.kill();
-  const violation = other.ledger.check([await other.recordsOf(stranger, { setAside: true })]);
-  if (violation !== undefined) control.report(violation);
+  control.report(other.ledger.check([await other.recordsOf(stranger, { setAside: true })]));
   if (!isVictimDown) return;
   // The stranger may have served in place of the victim, whose own records are then still on its disk.
   const own = await site.recordsOf(site.victim);
@@ -148,7 +144,7 @@ async function oldVoter(site: Site): Promise<void> {
   if (site.soleVoterCopy !== undefined && chance.chance(0.25)) await leadWhileCutOff(site, newer);
   await site.await(supervisor.up());
   if (machine.node?.metadata.image().brokers.size === 1)
-    control.report({ invariant: 'INV-COPY-2', message: `${host} leads a second cluster with the same id` });
+    control.violate('INV-COPY-2', `${host} leads a second cluster with the same id`);
   await control.pass(2000);
   machine.changedSettings = {};
 }
@@ -170,7 +166,7 @@ async function revertedVoter(site: Site): Promise<void> {
   await control.pass(chance.pick(pausesMs));
   await site.await(Promise.all([victim, lagging].map(({ supervisor }) => supervisor.up())));
   if (victim.machine.node?.metadata.image().topicIds.has(name) === false)
-    control.report({ invariant: 'INV-COPY-3', message: `the committed topic ${name} is missing in the metadata` });
+    control.violate('INV-COPY-3', `the committed topic ${name} is missing in the metadata`);
 }
 
 /** Starts the old copy while it is cut off, so it leads. It must stop when it reaches the others. The newer directory may then return. */
@@ -186,10 +182,7 @@ async function leadWhileCutOff(site: Site, newer: DiskImage): Promise<void> {
   await site.await(supervisor.up());
   heal();
   if (!(await control.until(noticeWithinMs, 100, () => machine.gaveUp !== undefined)))
-    control.report({
-      invariant: 'INV-COPY-2',
-      message: `${host} goes on as a second cluster after it has met the others`,
-    });
+    control.violate('INV-COPY-2', `${host} goes on as a second cluster after it has met the others`);
   machine.kill();
   const result = await site.await(machine.start());
   if (result.kind === 'refused' && identityCodeOf(result.error) === 'forked') machine.revertTo(newer);
@@ -233,10 +226,7 @@ async function mustStop(
   const error = (): unknown => refusal ?? machine.gaveUp;
   await control.until(noticeWithinMs, 100, () => error() !== undefined);
   if (identityCodeOf(error()) === 'duplicate') return;
-  control.report({
-    invariant: 'INV-COPY-2',
-    message: `${host} does not stop as a duplicate: ${messageOf(error() ?? 'it goes on')}`,
-  });
+  control.violate('INV-COPY-2', `${host} does not stop as a duplicate: ${messageOf(error() ?? 'it goes on')}`);
 }
 
 /** A machine with another address, and the victim's data and id. */

@@ -3,6 +3,7 @@ import { type RpcChannel, RpcError, type RpcNetwork } from '@ottla/base';
 import { type MetadataPlanner, plan } from '@ottla/metadata-core';
 import { voterResponseMsMax } from '@ottla/metadata-service';
 import { introductionService } from '@ottla/rpc';
+import { changedChannels } from '../plants/rewrite-calls.ts';
 import type { Plant } from '../world/plant.ts';
 import type { Mistake } from './mistakes.ts';
 import type { Setup } from './site.ts';
@@ -60,11 +61,5 @@ export const mistakePlants: readonly (Plant & { readonly story: Story })[] = [
 
 /** Replaces the unary calls that a node makes. */
 function withUnary(unaryOf: (channel: RpcChannel) => RpcChannel['unary']): (rpc: RpcNetwork) => RpcNetwork {
-  return (rpc) => ({
-    listen: (options, registrations) => rpc.listen(options, registrations),
-    channel: (options) => {
-      const channel = rpc.channel(options);
-      return { unary: unaryOf(channel), open: channel.open.bind(channel), close: () => channel.close() };
-    },
-  });
+  return (rpc) => changedChannels(rpc, (channel) => ({ unary: unaryOf(channel) }));
 }

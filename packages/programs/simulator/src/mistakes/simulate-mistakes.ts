@@ -1,7 +1,6 @@
 /** One run in which an operator makes mistakes with one node of a cluster, while producers write. `ledger.ts` has the invariant. */
-import { messageOf } from '@ottla/base';
 import { createSeededRandomness, type SeededRandomness } from '@ottla/testing';
-import type { ClusterSimulationResult } from '../cluster/simulate-cluster.ts';
+import { type ClusterSimulationResult, clusterResult } from '../cluster/simulate-cluster.ts';
 import { RunControl, type RunOptions } from '../run-control.ts';
 import type { Plant } from '../world/plant.ts';
 import { type Mistake, mistakes } from './mistakes.ts';
@@ -20,32 +19,20 @@ const mistakesPerRun = 2;
 export async function simulateMistakes(options: MistakesOptions): Promise<ClusterSimulationResult> {
   const { seed, plant } = options;
   const control = new RunControl(options);
-  const { time, timeline, violations } = control;
   const chance = createSeededRandomness(seed).stream('mistakes');
   const story = options.story ?? drawStory(chance);
-  timeline.note('world', `seed ${seed}: ${JSON.stringify(story)}`);
+  control.timeline.note('world', `seed ${seed}: ${JSON.stringify(story)}`);
   const site = new Site({ ...story, control, chance, plant });
   const events: Record<string, number> = { [story.layout]: 1 };
-  try {
+  const phases = async (): Promise<void> => {
     await site.start();
     for (const mistake of story.mistakes) {
       events[mistake] = (events[mistake] ?? 0) + 1;
       await play(site, mistake);
     }
-  } catch (error) {
-    control.report({ invariant: 'run', message: `the run broke off: ${messageOf(error)}` });
-  }
-  return {
-    acknowledgedRecords: site.ledger.acknowledgedRecords,
-    polledRecords: 0,
-    hash: timeline.hash,
-    violations,
-    virtualMs: time.elapsedMs,
-    starts: site.cluster.all.reduce((sum, { machine }) => sum + machine.starts, 0),
-    faults: [],
-    events,
-    timeline,
   };
+  await control.play(phases());
+  return clusterResult(control, site.cluster.all, { acknowledgedRecords: site.ledger.acknowledgedRecords, events });
 }
 
 function drawStory(chance: SeededRandomness): Story {

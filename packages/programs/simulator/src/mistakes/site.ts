@@ -127,8 +127,7 @@ export class Site {
   }
 
   async check(): Promise<void> {
-    const violation = this.ledger.check(await this.#recordsOfEach(this.cluster.brokers));
-    if (violation !== undefined) this.options.control.report(violation);
+    this.options.control.report(this.ledger.check(await this.#recordsOfEach(this.cluster.brokers)));
   }
 
   /** Lets time pass until the work is done. */

@@ -1,9 +1,8 @@
 /** Runs one producer for each topic, and adds each acknowledged record to the `Ledger`, the list of records that must survive. */
-import { messageOf, silentLogger } from '@ottla/base';
-import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
+import { messageOf } from '@ottla/base';
 import { Producer } from '@ottla/producer';
 import type { SeededRandomness } from '@ottla/testing';
-import { type Cluster, clientLife } from '../cluster/cluster.ts';
+import type { Cluster } from '../cluster/cluster.ts';
 import type { RunControl } from '../run-control.ts';
 import { type Ledger, valueOf } from './ledger.ts';
 
@@ -59,18 +58,10 @@ export class Writers {
   }
 
   #producer(): Producer<string, string> {
-    const { control, chance, cluster, hostPrefix, bootstrapServers } = this.#options;
+    const { chance, cluster, hostPrefix, bootstrapServers } = this.#options;
     this.#values += 1;
     const name = `producer-${hostPrefix}${this.#values}`;
-    const tools = { compression: createNodeCompression(), crc32c: nodeCrc32c, logger: silentLogger };
-    const { clock, timers } = control.time;
-    const platform = {
-      clock,
-      timers,
-      rpc: cluster.links.of(name, clientLife),
-      randomness: chance.stream(name),
-      ...tools,
-    };
+    const platform = cluster.clientPlatform(name, chance.stream(name));
     const limits = { lingerMs: 0, requestTimeoutMs: 1500, deliveryTimeoutMs: 3000, maxBlockMs: 3000 };
     return new Producer({ bootstrapServers: bootstrapServers(), platform, acks: 'all', ...limits });
   }

@@ -1,8 +1,8 @@
 /** *Plants* in the file system: deliberate bugs that the checks must find. `swarm` overrides the drawn configuration to expose one. */
-import type { FileSystem } from '@ottla/base';
+import { changedFiles, changedHandle, type FileHandle, type FileSystem } from '@ottla/base';
+import type { SeededRandomness } from '@ottla/testing';
 import { groupId } from '../workload/group-calls.ts';
 import type { Plant } from '../world/plant.ts';
-import { changedFiles } from './wrap-files.ts';
 
 const isLog = (path: string): boolean => path.endsWith('.log');
 
@@ -10,7 +10,7 @@ const isLog = (path: string): boolean => path.endsWith('.log');
 export const skipFileSync: Plant = {
   name: 'skip-file-sync',
   mistake: 'appends are acknowledged before their bytes are synced',
-  files: (files) => changedFiles(files, { handle: ({ path }) => (isLog(path) ? { sync: async () => undefined } : {}) }),
+  files: withHandles(({ path }) => (isLog(path) ? { sync: async () => undefined } : {})),
 };
 
 /** Only the journal is not synced. */
@@ -18,8 +18,7 @@ export const skipJournalSync: Plant = {
   name: 'skip-journal-sync',
   mistake: 'small appends are acknowledged before the journal is synced',
   swarm: { journalBytes: 65_536 },
-  files: (files) =>
-    changedFiles(files, { handle: ({ path }) => (/\/journal-\d$/.test(path) ? { sync: async () => undefined } : {}) }),
+  files: withHandles(({ path }) => (/\/journal-\d$/.test(path) ? { sync: async () => undefined } : {})),
 };
 
 /** Only the records of consumer groups are not synced. */
@@ -27,44 +26,38 @@ export const unsyncedOffsets: Plant = {
   name: 'unsynced-offsets',
   mistake: 'offset commits are acknowledged before their records are synced',
   swarm: { journalBytes: 0 },
-  files: (files) =>
-    changedFiles(files, {
-      handle: (handle) => {
-        let isOfGroups = false;
-        return {
-          write: async (chunks, position) => {
-            isOfGroups ||= chunks.some((chunk) => Buffer.from(chunk).includes(groupId));
-            await handle.write(chunks, position);
-          },
-          sync: async () => {
-            if (!isOfGroups) await handle.sync();
-          },
-        };
+  files: withHandles((handle) => {
+    let isOfGroups = false;
+    return {
+      write: async (chunks, position) => {
+        isOfGroups ||= chunks.some((chunk) => Buffer.from(chunk).includes(groupId));
+        await handle.write(chunks, position);
       },
-    }),
+      sync: async () => {
+        if (!isOfGroups) await handle.sync();
+      },
+    };
+  }),
 };
 
 /** New directory entries are not durable. */
 export const skipDirectorySync: Plant = {
   name: 'skip-directory-sync',
   mistake: 'files and directories are created and renamed without a sync of their directory',
-  files: (files) => changedFiles(files, { calls: { syncDirectory: async () => undefined } }),
+  files: (files) => changedFiles(files, { syncDirectory: async () => undefined }),
 };
 
 /** The end of a large write is missing, and the number of written bytes is not checked. */
 export const shortWrite: Plant = {
   name: 'short-write',
   mistake: 'the result of a short write is ignored',
-  files: (files, randomness) =>
-    changedFiles(files, {
-      handle: (handle) => ({
-        write: async (chunks, position) => {
-          const bytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
-          const isShort = isLog(handle.path) && randomness.chance(0.02);
-          await handle.write(isShort ? firstBytes(chunks, randomness.below(bytes)) : chunks, position);
-        },
-      }),
-    }),
+  files: withHandles((handle, randomness) => ({
+    write: async (chunks, position) => {
+      const bytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
+      const isShort = isLog(handle.path) && randomness.chance(0.02);
+      await handle.write(isShort ? firstBytes(chunks, randomness.below(bytes)) : chunks, position);
+    },
+  })),
 };
 
 /** The incomplete end of a log after a crash is not truncated. */
@@ -72,8 +65,7 @@ export const skipTruncate: Plant = {
   name: 'skip-truncate',
   mistake: 'the torn end of a segment is not truncated',
   swarm: { journalBytes: 0 },
-  files: (files) =>
-    changedFiles(files, { handle: ({ path }) => (isLog(path) ? { truncate: async () => undefined } : {}) }),
+  files: withHandles(({ path }) => (isLog(path) ? { truncate: async () => undefined } : {})),
 };
 
 /** Recovery deletes the last bytes of a segment. */
@@ -90,7 +82,7 @@ export const cutTail: Plant = {
       if (size > 0 && randomness.chance(0.5)) await handle.truncate(Math.max(0, size - 64));
       return handle;
     };
-    return changedFiles(files, { calls: { open } });
+    return changedFiles(files, { open });
   },
 };
 
@@ -98,20 +90,30 @@ export const cutTail: Plant = {
 export const misplacedWrite: Plant = {
   name: 'misplaced-write',
   mistake: 'a group of appends is sometimes written over the previous one',
-  files: (files, randomness) =>
-    changedFiles(files, {
-      handle: (handle) => {
-        let before = 0;
-        return {
-          write: async (chunks, position) => {
-            const isWrong = isLog(handle.path) && position > before && randomness.chance(0.01);
-            await handle.write(chunks, isWrong ? before : position);
-            before = position;
-          },
-        };
+  files: withHandles((handle, randomness) => {
+    let before = 0;
+    return {
+      write: async (chunks, position) => {
+        const isWrong = isLog(handle.path) && position > before && randomness.chance(0.01);
+        await handle.write(chunks, isWrong ? before : position);
+        before = position;
       },
-    }),
+    };
+  }),
 };
+
+/** Replaces functions of each file that the node opens. */
+function withHandles(
+  change: (handle: FileHandle, randomness: SeededRandomness) => Partial<FileHandle>,
+): NonNullable<Plant['files']> {
+  return (files, randomness) =>
+    changedFiles(files, {
+      open: async (path, mode) => {
+        const handle = await files.open(path, mode);
+        return changedHandle(handle, change(handle, randomness));
+      },
+    });
+}
 
 function firstBytes(chunks: readonly Uint8Array[], bytes: number): Uint8Array[] {
   const taken: Uint8Array[] = [];

@@ -1,18 +1,15 @@
 /** *Plants* (deliberate bugs that the checks must find) that change Kafka requests before the broker gets them. */
+
 import type { ByteNetwork, ConnectionHandler } from '@ottla/base';
 import {
-  ApiKey,
-  decodeOffsetCommitRequest,
-  decodeProduceRequest,
-  encodeOffsetCommitRequest,
-  encodeProduceRequest,
+  type ApiDescriptor,
   FrameSplitter,
   type OffsetCommitRequest,
+  offsetCommitApi,
   openRequest,
   type ProduceRequest,
-  type Reader,
+  produceApi,
   startRequest,
-  type Writer,
 } from '@ottla/kafka-protocol';
 import { nodeCrc32c } from '@ottla/platform-node';
 import { batchProducerId, forEachBatch, noProducer, setBatchProducer } from '@ottla/record-batch';
@@ -22,7 +19,7 @@ import type { Plant } from '../world/plant.ts';
 export const noDuplicateSuppression: Plant = {
   name: 'no-duplicate-suppression',
   mistake: 'the producer and the sequence number of a batch are ignored',
-  bytes: (bytes) => rewriting(bytes, produce, (request) => mapRecords(request, withoutProducer)),
+  bytes: (bytes) => rewriting(bytes, produceApi, (request) => mapRecords(request, withoutProducer)),
 };
 
 /** A member commits as another one, so the coordinator cannot refuse it. */
@@ -31,7 +28,7 @@ export const noMemberCheck: Plant = {
   mistake: 'members that have lost their partitions can still commit',
   bytes: (bytes) => {
     let newest: Pick<OffsetCommitRequest, 'memberId' | 'generationIdOrMemberEpoch'> | undefined;
-    return rewriting(bytes, offsetCommit, (request) => {
+    return rewriting(bytes, offsetCommitApi, (request) => {
       const { memberId, generationIdOrMemberEpoch } = request;
       if (newest !== undefined && generationIdOrMemberEpoch < newest.generationIdOrMemberEpoch)
         return { ...request, ...newest };
@@ -41,74 +38,35 @@ export const noMemberCheck: Plant = {
   },
 };
 
-/** A request, and how it is read and written. */
-interface Api<Request> {
-  readonly key: number;
-  readonly decode: (body: Reader, version: number) => Request;
-  readonly encode: (writer: Writer, request: Request, version: number) => void;
-}
-
-export const produce: Api<ProduceRequest> = {
-  key: ApiKey.Produce,
-  decode: decodeProduceRequest,
-  encode: encodeProduceRequest,
-};
-const offsetCommit: Api<OffsetCommitRequest> = {
-  key: ApiKey.OffsetCommit,
-  decode: decodeOffsetCommitRequest,
-  encode: encodeOffsetCommitRequest,
-};
-
 /** A network whose listeners get changed requests of one API. */
-export function rewriting<Request>(
+export function rewriting<Request extends Input, Input>(
   bytes: ByteNetwork,
-  api: Api<Request>,
+  api: ApiDescriptor<Request, Input, unknown, never>,
   rewrite: (request: Request) => Request,
 ): ByteNetwork {
-  return watchingData(bytes, (handler) => {
+  const rewritten = (frame: Uint8Array): Uint8Array => {
+    const { header, body } = openRequest(frame);
+    if (header.requestApiKey !== api.key) return withSize(frame);
+    const writer = startRequest(header);
+    api.encodeRequest(writer, rewrite(api.decodeRequest(body, header.requestApiVersion)), header.requestApiVersion);
+    // A copy, because `Buffer.concat` may return a part of a shared pool.
+    return Uint8Array.from(Buffer.concat(writer.finishFrame()));
+  };
+  const rewritingHandler = (handler: ConnectionHandler): ConnectionHandler => {
     const splitter = new FrameSplitter();
-    return (chunk) => {
-      for (const frame of splitter.push(chunk)) handler.data(rewrittenFrame(frame, api, rewrite));
+    return {
+      data: (chunk) => {
+        for (const frame of splitter.push(chunk)) handler.data(rewritten(frame));
+      },
+      drained: () => handler.drained(),
+      ended: () => handler.ended(),
+      closed: (error) => handler.closed(error),
     };
-  });
-}
-
-function watchingData(
-  bytes: ByteNetwork,
-  watch: (handler: ConnectionHandler) => (chunk: Uint8Array) => void,
-): ByteNetwork {
+  };
   return {
     connect: (options, handler) => bytes.connect(options, handler),
-    listen: (options, accept) =>
-      bytes.listen(options, (connection) => {
-        const handler = accept(connection);
-        return {
-          data: watch(handler),
-          drained: () => {
-            handler.drained();
-          },
-          ended: () => {
-            handler.ended();
-          },
-          closed: (error) => {
-            handler.closed(error);
-          },
-        };
-      }),
+    listen: (options, accept) => bytes.listen(options, (connection) => rewritingHandler(accept(connection))),
   };
-}
-
-function rewrittenFrame<Request>(
-  frame: Uint8Array,
-  { key, decode, encode }: Api<Request>,
-  rewrite: (request: Request) => Request,
-): Uint8Array {
-  const { header, body } = openRequest(frame);
-  if (header.requestApiKey !== key) return withSize(frame);
-  const request = rewrite(decode(body, header.requestApiVersion));
-  const writer = startRequest(header);
-  encode(writer, request, header.requestApiVersion);
-  return joined(writer.finishFrame());
 }
 
 export function mapRecords(request: ProduceRequest, change: (records: Uint8Array) => Uint8Array): ProduceRequest {
@@ -136,15 +94,5 @@ function withSize(frame: Uint8Array): Uint8Array {
   const whole = new Uint8Array(frame.length + 4);
   new DataView(whole.buffer).setInt32(0, frame.length);
   whole.set(frame, 4);
-  return whole;
-}
-
-function joined(chunks: readonly Uint8Array[]): Uint8Array {
-  const whole = new Uint8Array(chunks.reduce((sum, chunk) => sum + chunk.length, 0));
-  let at = 0;
-  for (const chunk of chunks) {
-    whole.set(chunk, at);
-    at += chunk.length;
-  }
   return whole;
 }

@@ -30,8 +30,3 @@ export const plants: readonly Plant[] = [
   noMemberCheck,
   reusedBuffers,
 ];
-
-/** The planted bug with this name. */
-export function findPlant(name: string): Plant | undefined {
-  return plants.find((plant) => plant.name === name);
-}

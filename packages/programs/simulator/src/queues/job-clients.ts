@@ -29,14 +29,8 @@ abstract class JobClient extends BaseActor {
     this.queue = queueOf(jobsTopic, name, context, setting.options);
   }
 
-  override kill(): void {
-    super.kill();
-    void this.queue.close(0);
-  }
-
-  override async run(): Promise<void> {
-    await super.run();
-    await this.queue.close(100);
+  override closeSdk(timeoutMs: number): Promise<void> {
+    return this.queue.close(timeoutMs);
   }
 }
 
@@ -47,13 +41,9 @@ export class JobAdder extends JobClient {
     transactionalId: this.name,
     transactionTimeoutMs: 3_000,
   });
-  #added = 0;
+  override acknowledged = 0;
   /** Until the first abort, half of the steps use a transaction, so that even a short run has an aborted job. */
   #hasAborted = false;
-
-  override get acknowledged(): number {
-    return this.#added;
-  }
 
   override async run(): Promise<void> {
     await super.run();
@@ -64,7 +54,7 @@ export class JobAdder extends JobClient {
     if (!this.isWorking() || !this.setting.isReady) return;
     if (this.random.chance(this.#hasAborted ? 0.1 : 0.5)) await this.#addInTransaction(this.#draw());
     else await Promise.all(Array.from({ length: this.random.between(1, 4) }, () => this.#add(this.#draw())));
-    this.#added += 1;
+    this.acknowledged += 1;
     await this.pause(120);
   }
 

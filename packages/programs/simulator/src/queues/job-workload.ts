@@ -3,18 +3,17 @@
  * connections are reset, the wall clock jumps, and retention deletes each second what the group has finished.
  */
 import { Admin } from '@ottla/admin';
-import { messageOf } from '@ottla/base';
+import { messageOf, wait } from '@ottla/base';
 import type { Queue, QueueEvent } from '@ottla/queue';
 import type { Violation } from '../checkers/violation.ts';
 import type { ClusterExtension } from '../cluster/extension.ts';
 import type { ClusterSwarm } from '../cluster/swarm.ts';
-import { partitionKey } from '../history/history.ts';
 import { recoveryCheckMs } from '../limits.ts';
 import type { Clients } from '../workload/clients.ts';
 import type { Context } from '../workload/surroundings.ts';
 import { JobAdder, JobOperator, JobRunner, type JobSetting, jobsTopic, workOn } from './job-clients.ts';
 import { JobHistory, keyRateLimit, rateLimit, type TrackedJob } from './job-history.ts';
-import { clientOptionsOf, pause, queueOf } from './queue-clients.ts';
+import { clientOptionsOf, queueOf } from './queue-clients.ts';
 import { QueueWorkload } from './workload.ts';
 
 const retention = { 'retention.keep.unfinished': 'true', 'retention.ms': '1000', 'segment.ms': '1000' };
@@ -22,7 +21,6 @@ const burstKey = 'burst';
 
 export class JobWorkload implements ClusterExtension {
   readonly topics: ReadonlyMap<string, number> = new Map([[jobsTopic, 2]]);
-  readonly keys: ClusterExtension['keys'] = [partitionKey(jobsTopic, 0), partitionKey(jobsTopic, 1)];
   readonly #keyConcurrency: number;
   readonly #setting: JobSetting;
   #context: Context | undefined;
@@ -67,17 +65,13 @@ export class JobWorkload implements ClusterExtension {
     history.highestWallMs = Math.max(history.highestWallMs, this.#context?.clock.wallMs() ?? 0);
   }
 
-  healed(): void {
-    // Called when the faults end. This workload has nothing to do then.
-  }
-
   /** Finishes all jobs, and records each one's status. It is called before and after all nodes lose power, and both must agree. */
   async readAll(context: Context): Promise<void> {
     const { history, options } = this.#setting;
     this.#finalReads += 1;
     const listener = await this.#listening;
     const queue = queueOf<string>(jobsTopic, `drainer-${this.#finalReads}`, context, options);
-    workOn(queue, context, history, ({ key }) => (key === burstKey ? pause(context, 30) : Promise.resolve()));
+    workOn(queue, context, history, ({ key }) => (key === burstKey ? wait(context.timers, 30) : Promise.resolve()));
     await this.#finishAll(context, queue);
     if (this.#finalReads === 1) await this.#runBursts(context, queue);
     const jobs = [...history.jobs.values()].filter(({ id }) => id !== undefined);
@@ -93,7 +87,7 @@ export class JobWorkload implements ClusterExtension {
         ({ id = '', ends: [end] }) =>
           history.events.get(id)?.at(-1)?.type !== (end?.state === 'dead' ? 'failed' : end?.state),
       );
-    for (let waits = 0; waits < 20 && this.#finalReads === 1 && isBehind(); waits += 1) await pause(context, 500);
+    for (let waits = 0; waits < 20 && this.#finalReads === 1 && isBehind(); waits += 1) await wait(context.timers, 500);
     await Promise.all([queue.close(), listener?.close()]);
     for (const {
       ends: [end],
@@ -167,7 +161,7 @@ export class JobWorkload implements ClusterExtension {
   }
 
   async #finishAll(context: Context, queue: Queue<string>): Promise<void> {
-    while (!(await retryForever(context, () => this.#promoteAll(queue)))) await pause(context, 250);
+    while (!(await retryForever(context, () => this.#promoteAll(queue)))) await wait(context.timers, 250);
   }
 
   /** Makes delayed jobs due now, because the clock may have gone back an hour. Resolves with whether all jobs have ended. */
@@ -191,7 +185,7 @@ async function retryForever<Result>(context: Context, call: () => Promise<Result
       return await call();
     } catch (error) {
       context.timeline.note('jobs', `trouble: ${messageOf(error)}`);
-      await pause(context, recoveryCheckMs);
+      await wait(context.timers, recoveryCheckMs);
     }
   }
 }

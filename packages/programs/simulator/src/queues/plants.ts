@@ -40,126 +40,108 @@ function withVerdict(original: WorkVerdict, verdict: WorkVerdict): Pick<Plant, '
   };
 }
 
-/** Each with a seed that finds it. If a change shifts the events, search another one with `--plant`. */
-const planted: readonly (readonly [Plant & Partial<ClusterPlant>, number])[] = [
-  [
-    {
-      name: 'pages-not-stored',
-      mistake: 'a leader stores how far it has read, but not the unfinished records',
-      rpc: (rpc) => rewritingCalls(rpc, writeShare, (request) => ({ ...request, pages: [] })),
-    },
-    1,
-  ],
-  [
-    {
-      name: 'progress-not-stored',
-      mistake: 'a leader confirms outcomes that the next one does not know',
-      rpc: (rpc) =>
-        rewritingCalls(rpc, writeShare, ({ progress, ...request }) => ({
-          ...request,
-          progress: progress && { ...progress, nextOffset: 0 },
-          pages: [],
-        })),
-    },
-    1,
-  ],
-  [
-    {
-      name: 'acceptance-ignored',
-      mistake: 'a confirmed acceptance only renews the lock',
-      ...withVerdict(WorkVerdict.accept, WorkVerdict.renew),
-    },
-    1,
-  ],
-  [
-    {
-      name: 'renewal-releases',
-      mistake: 'a confirmed renewal gives the job to another worker',
-      ...withVerdict(WorkVerdict.renew, WorkVerdict.release),
-    },
-    1,
-  ],
-  [
-    {
-      name: 'letter-not-written',
-      mistake: 'a rejected job ends without a dead letter',
-      ...withVerdict(WorkVerdict.reject, WorkVerdict.accept),
-    },
-    1,
-  ],
-  [
-    {
-      name: 'keys-ignored',
-      mistake: 'a job passes one with its key',
-      ...withConfig('share.key.order.enable', 'false'),
-    },
-    1,
-  ],
-  [{ name: 'delays-ignored', mistake: 'a job comes before its time', ...withConfig('share.delay.enable', 'false') }, 1],
-  [
-    {
-      name: 'runs-skipped',
-      mistake: 'a schedule leaves out every second run, and does not count it',
-      rpc: (rpc) =>
-        rewritingRequests(rpc, schedulesService.putSchedule, ({ schedule }) => ({
-          schedule: schedule && { ...schedule, everyMs: 2 * schedule.everyMs },
-        })),
-    },
-    1,
-  ],
-  [
-    {
-      name: 'workers-not-asked',
-      mistake: 'a delivery that is lost with its connection or leader uses an attempt',
-      swarm: { faults: ['reset'], faultEveryMs: 200 },
-      rpc: (rpc) =>
-        rewritingRequests(rpc, queuesService.work, (request) => ({
-          ...request,
-          start: request.start && { ...request.start, workerId: undefined },
-        })),
-    },
-    3,
-  ],
+const planted: readonly (Plant & Partial<ClusterPlant>)[] = [
+  {
+    name: 'pages-not-stored',
+    seed: 1,
+    mistake: 'a leader stores how far it has read, but not the unfinished records',
+    rpc: (rpc) => rewritingCalls(rpc, writeShare, (request) => ({ ...request, pages: [] })),
+  },
+  {
+    name: 'progress-not-stored',
+    seed: 1,
+    mistake: 'a leader confirms outcomes that the next one does not know',
+    rpc: (rpc) =>
+      rewritingCalls(rpc, writeShare, ({ progress, ...request }) => ({
+        ...request,
+        progress: progress && { ...progress, nextOffset: 0 },
+        pages: [],
+      })),
+  },
+  {
+    name: 'acceptance-ignored',
+    seed: 1,
+    mistake: 'a confirmed acceptance only renews the lock',
+    ...withVerdict(WorkVerdict.accept, WorkVerdict.renew),
+  },
+  {
+    name: 'renewal-releases',
+    seed: 1,
+    mistake: 'a confirmed renewal gives the job to another worker',
+    ...withVerdict(WorkVerdict.renew, WorkVerdict.release),
+  },
+  {
+    name: 'letter-not-written',
+    seed: 1,
+    mistake: 'a rejected job ends without a dead letter',
+    ...withVerdict(WorkVerdict.reject, WorkVerdict.accept),
+  },
+  {
+    name: 'keys-ignored',
+    seed: 1,
+    mistake: 'a job passes one with its key',
+    ...withConfig('share.key.order.enable', 'false'),
+  },
+  {
+    name: 'delays-ignored',
+    seed: 1,
+    mistake: 'a job comes before its time',
+    ...withConfig('share.delay.enable', 'false'),
+  },
+  {
+    name: 'runs-skipped',
+    seed: 1,
+    mistake: 'a schedule leaves out every second run, and does not count it',
+    rpc: (rpc) =>
+      rewritingRequests(rpc, schedulesService.putSchedule, ({ schedule }) => ({
+        schedule: schedule && { ...schedule, everyMs: 2 * schedule.everyMs },
+      })),
+  },
+  {
+    name: 'workers-not-asked',
+    seed: 3,
+    mistake: 'a delivery that is lost with its connection or leader uses an attempt',
+    swarm: { faults: ['reset'], faultEveryMs: 200 },
+    rpc: (rpc) =>
+      rewritingRequests(rpc, queuesService.work, (request) => ({
+        ...request,
+        start: request.start && { ...request.start, workerId: undefined },
+      })),
+  },
 ];
 
 /** Bugs that break the rules of `job-history.ts`. Only even seeds run its workload. */
 const plantedInJobs: typeof planted = [
-  [
-    {
-      name: 'results-not-stored',
-      mistake: 'a leader confirms results that the next one does not know',
-      ...withPages((pages) => pages.filter(({ index }) => index < indexesPerList)),
-    },
-    2,
-  ],
-  [
-    { name: 'rate-ignored', mistake: 'a queue gets more jobs than its rate', ...withConfig('share.rate.limit', '0') },
-    2,
-  ],
-  [
-    {
-      name: 'key-rate-ignored',
-      mistake: 'a key gets more jobs than its rate',
-      ...withConfig('share.key.rate.limit', '0'),
-    },
-    2,
-  ],
-  [
-    {
-      name: 'key-concurrency-ignored',
-      mistake: 'a key has too many active jobs',
-      ...withConfig('share.key.max.record.locks', '0'),
-    },
-    2,
-  ],
-  [
-    {
-      name: 'aborted-jobs-run',
-      mistake: 'a job of an aborted transaction runs',
-      ...withConfig('share.isolation.level', 'read_uncommitted'),
-    },
-    2,
-  ],
+  {
+    name: 'results-not-stored',
+    seed: 2,
+    mistake: 'a leader confirms results that the next one does not know',
+    ...withPages((pages) => pages.filter(({ index }) => index < indexesPerList)),
+  },
+  {
+    name: 'rate-ignored',
+    seed: 2,
+    mistake: 'a queue gets more jobs than its rate',
+    ...withConfig('share.rate.limit', '0'),
+  },
+  {
+    name: 'key-rate-ignored',
+    seed: 2,
+    mistake: 'a key gets more jobs than its rate',
+    ...withConfig('share.key.rate.limit', '0'),
+  },
+  {
+    name: 'key-concurrency-ignored',
+    seed: 2,
+    mistake: 'a key has too many active jobs',
+    ...withConfig('share.key.max.record.locks', '0'),
+  },
+  {
+    name: 'aborted-jobs-run',
+    seed: 2,
+    mistake: 'a job of an aborted transaction runs',
+    ...withConfig('share.isolation.level', 'read_uncommitted'),
+  },
 ];
 
 /** A stored range of consecutive jobs with the same state. `page-codec.ts` of the queue's core describes its fields and bits. */
@@ -217,51 +199,41 @@ const manyLeaders: Partial<ClusterSwarm> = { faults: ['planned-restart', 'kill']
 
 /** Bugs that break the rules of `stall-history.ts`. Only the seeds 5, 13, 21 and so on run its workload. */
 const plantedInStalls: typeof planted = [
-  [
-    {
-      name: 'stalls-use-attempts',
-      mistake: 'a stall counts as an attempt',
-      ...withConfig('share.stall.count.limit', '-1'),
-    },
-    5,
-  ],
-  [
-    {
-      name: 'stalls-not-stored',
-      mistake: 'a new leader counts the stalls of a job from zero',
-      // A new leader starts each lock again, so none would expire with more changes.
-      swarm: { faultEveryMs: 1_500, safetyMs: 20_000 },
-      ...withRuns((run) => Object.assign(run, { state: run.state & ~128, stalls: [] })),
-    },
-    5,
-  ],
-  [
-    {
-      name: 'max-active-ignored',
-      mistake: 'a queue has more active jobs than its limit',
-      ...withConfig('share.max.record.locks', '0'),
-    },
-    5,
-  ],
-  [
-    {
-      name: 'active-not-stored',
-      mistake: 'a new leader does not count the jobs that workers hold',
-      swarm: manyLeaders,
-      // A held run becomes an available one.
-      ...withRuns((run) => (run.state & 7) === 3 && Object.assign(run, { state: (run.state & 136) | 1, worker: [] })),
-    },
-    5,
-  ],
-  [
-    {
-      name: 'checkpoints-not-stored',
-      mistake: 'a leader confirms checkpoints that the next one does not know',
-      swarm: manyLeaders,
-      ...withPages((pages) => pages.filter(({ index }) => Math.floor(index / indexesPerList) !== 11)),
-    },
-    5,
-  ],
+  {
+    name: 'stalls-use-attempts',
+    seed: 5,
+    mistake: 'a stall counts as an attempt',
+    ...withConfig('share.stall.count.limit', '-1'),
+  },
+  {
+    name: 'stalls-not-stored',
+    seed: 5,
+    mistake: 'a new leader counts the stalls of a job from zero',
+    // A new leader starts each lock again, so none would expire with more changes.
+    swarm: { faultEveryMs: 1_500, safetyMs: 20_000 },
+    ...withRuns((run) => Object.assign(run, { state: run.state & ~128, stalls: [] })),
+  },
+  {
+    name: 'max-active-ignored',
+    seed: 5,
+    mistake: 'a queue has more active jobs than its limit',
+    ...withConfig('share.max.record.locks', '0'),
+  },
+  {
+    name: 'active-not-stored',
+    seed: 5,
+    mistake: 'a new leader does not count the jobs that workers hold',
+    swarm: manyLeaders,
+    // A held run becomes an available one.
+    ...withRuns((run) => (run.state & 7) === 3 && Object.assign(run, { state: (run.state & 136) | 1, worker: [] })),
+  },
+  {
+    name: 'checkpoints-not-stored',
+    seed: 5,
+    mistake: 'a leader confirms checkpoints that the next one does not know',
+    swarm: manyLeaders,
+    ...withPages((pages) => pages.filter(({ index }) => Math.floor(index / indexesPerList) !== 11)),
+  },
 ];
 
 const all = [...planted, ...plantedInJobs, ...plantedInStalls];
@@ -276,9 +248,7 @@ const swarm: Partial<ClusterSwarm> = {
   newcomer: 'none',
 };
 
-export const queuePlants: readonly ClusterPlant[] = all.map(([plant]) => ({
+export const queuePlants: readonly ClusterPlant[] = all.map((plant) => ({
   ...plant,
   swarm: { ...swarm, ...plant.swarm },
 }));
-
-export const findingSeeds: ReadonlyMap<string, number> = new Map(all.map(([{ name }, seed]) => [name, seed]));

@@ -5,7 +5,7 @@ import { queuesService, type WorkRequest, WorkVerdict } from '@ottla/rpc';
 import type { Violation } from '../checkers/violation.ts';
 import type { ClusterExtension } from '../cluster/extension.ts';
 import type { ClusterSwarm } from '../cluster/swarm.ts';
-import { partitionKey } from '../history/history.ts';
+import { changedChannels } from '../plants/rewrite-calls.ts';
 import { BaseActor } from '../workload/actor.ts';
 import type { Clients } from '../workload/clients.ts';
 import type { Context } from '../workload/surroundings.ts';
@@ -28,7 +28,6 @@ type Kind = 'plain' | 'crashing';
 
 export class StallWorkload implements ClusterExtension {
   readonly topics: ReadonlyMap<string, number> = new Map([[topic, partitions]]);
-  readonly keys: ClusterExtension['keys'] = [partitionKey(topic, 0), partitionKey(topic, 1)];
   readonly #history = new StallHistory();
   #finalReads = 0;
 
@@ -41,10 +40,6 @@ export class StallWorkload implements ClusterExtension {
   start(clients: Clients): void {
     clients.add(1, 'adder', (name, context) => new Adder(name, context));
     clients.add(3, 'worker', (name, context) => new CrashingWorker(name, context, this.#history));
-  }
-
-  healed(): void {
-    // Called when the faults end. This workload has nothing to do then.
   }
 
   /** Finishes the remaining jobs with a worker that never crashes. The first call also counts the starts and stalls for the report. */
@@ -85,12 +80,8 @@ class WorkerProcess {
     this.#history = history;
     // Each process needs its own random numbers, because its worker id is one of them.
     const { platform } = clientOptionsOf(name, `process of ${context.clock.monotonicMs()}`, context);
-    this.queue = queueOf(topic, name, context, {
-      ...options,
-      ...(platform && {
-        platform: { ...platform, rpc: filteringRequests(platform.rpc, (one) => this.#observeRequest(one)) },
-      }),
-    });
+    const rpc = filteringRequests(platform.rpc, (one) => this.#observeRequest(one));
+    this.queue = queueOf(topic, name, context, { ...options, platform: { ...platform, rpc } });
     const onError = (error: unknown, job: Job<Kind> | undefined): void => {
       context.timeline.note(name, `${job?.id ?? 'problem'}: ${messageOf(error)}`);
       if (job !== undefined && error instanceof RejectJobError) history.deaths.set(job.id, job.stalls);
@@ -148,21 +139,15 @@ class WorkerProcess {
 
 /** Drops the requests of workers that do not pass the test. */
 function filteringRequests(rpc: RpcNetwork, passes: (request: WorkRequest) => boolean): RpcNetwork {
-  const channel: RpcNetwork['channel'] = (channelOptions) => {
-    const real = rpc.channel(channelOptions);
-    return {
-      unary: (method, request, call) => real.unary(method, request, call),
-      close: () => real.close(),
-      open: (method, handler, call) => {
-        const stream = real.open(method, handler, call);
-        if (method.path !== queuesService.work.path) return stream;
-        const write = stream.write.bind(stream);
-        stream.write = (request) => !passes(request as WorkRequest) || write(request);
-        return stream;
-      },
-    };
-  };
-  return { listen: (listenOptions, registrations) => rpc.listen(listenOptions, registrations), channel };
+  return changedChannels(rpc, (real) => ({
+    open: (method, handler, call) => {
+      const stream = real.open(method, handler, call);
+      if (method.path !== queuesService.work.path) return stream;
+      const write = stream.write.bind(stream);
+      stream.write = (request) => !passes(request as WorkRequest) || write(request);
+      return stream;
+    },
+  }));
 }
 
 /** Starts a new process after each crash. */
@@ -210,11 +195,7 @@ class CrashingWorker extends BaseActor {
 
 class Adder extends BaseActor {
   readonly #queue: Queue<Kind> = queueOf(topic, this.name, this.context, options);
-  #added = 0;
-
-  override get acknowledged(): number {
-    return this.#added;
-  }
+  override acknowledged = 0;
 
   override async run(): Promise<void> {
     await super.run();
@@ -225,7 +206,7 @@ class Adder extends BaseActor {
     if (!this.isWorking()) return;
     const kinds = Array.from({ length: 3 }, (): Kind => (this.random.chance(0.06) ? 'crashing' : 'plain'));
     await this.#queue.addMany(kinds.map((data) => ({ data })));
-    this.#added += 1;
+    this.acknowledged += 1;
     await this.pause(150);
   }
 }

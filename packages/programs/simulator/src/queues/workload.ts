@@ -2,18 +2,17 @@
  * The workload of the `queues` scenario. Clients of `ottla/queue` add jobs with keys and delays, and workers finish or fail them. A
  * schedule also fires every second; each firing adds one job to the `runs` topic. `history.ts` has the rules that are checked.
  */
-import { messageOf } from '@ottla/base';
+import { messageOf, wait } from '@ottla/base';
 import { type Job, OttlaClientError, type Queue, type QueueOptions, RejectJobError } from '@ottla/queue';
 import type { Violation } from '../checkers/violation.ts';
 import type { ClusterExtension } from '../cluster/extension.ts';
-import type { ClusterSwarm } from '../cluster/swarm.ts';
-import { partitionKey } from '../history/history.ts';
+import { type ClusterSwarm, fewClients } from '../cluster/swarm.ts';
 import { recoveryCheckMs } from '../limits.ts';
 import { BaseActor } from '../workload/actor.ts';
 import type { Clients } from '../workload/clients.ts';
 import type { Context } from '../workload/surroundings.ts';
 import { type Attempt, type JobData, QueueHistory } from './history.ts';
-import { drain, pause, queueOf } from './queue-clients.ts';
+import { drain, queueOf } from './queue-clients.ts';
 
 const topic = 'jobs';
 const firingsTopic = 'runs';
@@ -29,11 +28,6 @@ export class QueueWorkload implements ClusterExtension {
     [topic, partitions],
     [firingsTopic, 1],
   ]);
-  readonly keys: ClusterExtension['keys'] = [
-    partitionKey(topic, 0),
-    partitionKey(topic, 1),
-    partitionKey(firingsTopic, 0),
-  ];
   readonly #history = new QueueHistory();
   readonly #jobOptions: QueueOptions;
   readonly #workersLive: boolean;
@@ -60,16 +54,7 @@ export class QueueWorkload implements ClusterExtension {
       resetsClients: this.#workersLive,
       flushPolicy: 'group',
       compacts: false,
-      partitions: 1,
-      idempotentProducers: 1,
-      plainProducers: 0,
-      sdkProducers: 0,
-      sdkConsumers: 0,
-      administrators: 0,
-      topicRecreators: 0,
-      groupConsumers: 0,
-      classicMembers: 0,
-      assignedMembers: 0,
+      ...fewClients,
     };
   }
 
@@ -79,10 +64,6 @@ export class QueueWorkload implements ClusterExtension {
     clients.add(2, 'adder', (name, context) => new Adder(name, context, this.#history, this.#workersLive));
     const Worker = this.#workersLive ? UnkillableWorker : JobWorker;
     clients.add(3, 'worker', (name, context) => new Worker(name, context, this.#history, this.#jobOptions));
-  }
-
-  healed(): void {
-    // Called when the faults end. This workload has nothing to do then.
   }
 
   /**
@@ -115,9 +96,9 @@ export class QueueWorkload implements ClusterExtension {
     // Wait until the schedule fires once more, unless it was removed. If it is stuck, the timeout of the final read reports that.
     const sinceMs = context.clock.wallMs();
     while (!history.hasRunSince(sinceMs) && (await firings.schedules().catch(() => undefined))?.length !== 0)
-      await pause(context, recoveryCheckMs);
+      await wait(context.timers, recoveryCheckMs);
     while ((await firings.unschedule('tick').catch(() => undefined)) === undefined)
-      await pause(context, recoveryCheckMs);
+      await wait(context.timers, recoveryCheckMs);
     await drain(firings, context);
     const { tally } = context.history;
     if (this.#finalReads > 1) return;
@@ -193,7 +174,7 @@ class Adder extends BaseActor {
   readonly #addsSingleAttempts: boolean;
   #hasSchedule = false;
   #serial = 0;
-  #added = 0;
+  override acknowledged = 0;
 
   constructor(name: string, context: Context, history: QueueHistory, addsSingleAttempts: boolean) {
     super(name, context);
@@ -201,10 +182,6 @@ class Adder extends BaseActor {
     this.#history = history;
     this.#jobs = queueOf(topic, name, context);
     this.#firings = queueOf(firingsTopic, name, context);
-  }
-
-  override get acknowledged(): number {
-    return this.#added;
   }
 
   override async run(): Promise<void> {
@@ -228,7 +205,7 @@ class Adder extends BaseActor {
     });
     await this.#jobs.addMany(jobs);
     for (const { data } of jobs) this.#history.added.add(data.name);
-    this.#added += 1;
+    this.acknowledged += 1;
     await this.pause(50);
   }
 }
@@ -247,14 +224,8 @@ class JobWorker extends BaseActor {
     });
   }
 
-  override kill(): void {
-    super.kill();
-    void this.#queue.close(0);
-  }
-
-  override async run(): Promise<void> {
-    await super.run();
-    await this.#queue.close(100);
+  override closeSdk(timeoutMs: number): Promise<void> {
+    return this.#queue.close(timeoutMs);
   }
 
   step(): Promise<void> {

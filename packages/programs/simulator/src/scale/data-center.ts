@@ -4,8 +4,7 @@ import { messageOf } from '@ottla/base';
 import type { MetadataImage } from '@ottla/metadata-core';
 import type { MetadataService } from '@ottla/metadata-service';
 import { createMemoryRpc, unaryCall } from '@ottla/rpc';
-import type { RpcLinks, SeededRandomness, VirtualNetwork } from '@ottla/testing';
-import { createVirtualLan } from '@ottla/testing';
+import { createVirtualLan, type RpcLinks, type SeededRandomness, type VirtualNetwork } from '@ottla/testing';
 import type { RunControl } from '../run-control.ts';
 import { grpcPort, Machine } from '../world/machine.ts';
 import type { Plant } from '../world/plant.ts';
@@ -59,8 +58,7 @@ export class DataCenter {
         rpc: links.ofHost(host),
         randomness: chance.stream(host),
         settings: settingsOf(location, voters),
-        onError: ({ event, text }) =>
-          control.report({ invariant: 'error-logged', message: `${host}: ${event} ${text}` }),
+        onError: ({ event, text }) => control.violate('error-logged', `${host}: ${event} ${text}`),
       });
       return { ...location, machine };
     });

@@ -3,9 +3,7 @@ import { messageOf } from '@ottla/base';
 import type { PartitionState } from '@ottla/metadata-core';
 import { createSeededRandomness, type SeededRandomness } from '@ottla/testing';
 import { checkHistory } from '../checkers/history-checkers.ts';
-import type { Violation } from '../checkers/violation.ts';
-import { RunControl, type RunOptions } from '../run-control.ts';
-import type { Timeline } from '../trace/timeline.ts';
+import { RunControl, type RunOptions, type RunOutcome } from '../run-control.ts';
 import type { Plant } from '../world/plant.ts';
 import { type BrokerLocation, DataCenter, type Layout } from './data-center.ts';
 import { checkPlacement } from './placement.ts';
@@ -25,9 +23,7 @@ interface StepFigures {
   readonly ledMax: number;
 }
 
-export interface ScaleResult {
-  readonly timeline: Timeline;
-  readonly violations: readonly Violation[];
+export interface ScaleResult extends RunOutcome {
   readonly steps: readonly StepFigures[];
   readonly acknowledgedRecords: number;
 }
@@ -59,16 +55,14 @@ class ScaleRun {
   }
 
   async run(): Promise<ScaleResult> {
-    const { timeline, violations } = this.#control;
     const { history } = this.#traffic;
     try {
       await this.#operate();
     } catch (error) {
-      this.#control.report({ invariant: 'liveness', message: messageOf(error) });
+      this.#control.violate('liveness', messageOf(error));
     }
     for (const violation of checkHistory(history)) this.#control.report(violation);
-    const acknowledgedRecords = history.sends.filter(({ outcome }) => outcome === 'ok').length;
-    return { timeline, violations, steps: this.#steps, acknowledgedRecords };
+    return { ...this.#control.outcome, steps: this.#steps, acknowledgedRecords: history.acknowledgedRecords };
   }
 
   async #operate(): Promise<void> {
@@ -116,10 +110,7 @@ class ScaleRun {
       ({ leader, isr }) => leader < 0 || host.some(({ id }) => id === leader) || isr.length < minInsyncReplicas,
     );
     if (unwritable.length > 0)
-      this.#control.report({
-        invariant: 'hand-over',
-        message: `${unwritable.length} partitions take no writes after the stop of a host`,
-      });
+      this.#control.violate('hand-over', `${unwritable.length} partitions take no writes after the stop of a host`);
     await this.#await('the start of a host', this.#center.start(host));
     await this.#whenFullyReplicated();
   }

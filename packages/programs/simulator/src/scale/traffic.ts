@@ -69,7 +69,7 @@ export class Traffic {
       operation.outcome = 'ok';
       this.#slowestMs = Math.max(this.#slowestMs, time.elapsedMs - startMs);
     } catch (error) {
-      this.#control.report({ invariant: 'write-refused', message: `${key}: ${messageOf(error)}` });
+      this.#control.violate('write-refused', `${key}: ${messageOf(error)}`);
     }
   }
 

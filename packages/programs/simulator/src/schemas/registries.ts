@@ -1,5 +1,5 @@
 /** The schema registry of each running node. The service is the real one; only the parser of schemas is simple. */
-import type { Timers } from '@ottla/base';
+import { type Timers, wait } from '@ottla/base';
 import { nodeCaller, RegistryError, type SchemaJobs, SchemasService, type SchemaWorkers } from '@ottla/broker';
 import { RegistryCode } from '@ottla/metadata-core';
 import type { AssembledNode } from '@ottla/node';
@@ -61,7 +61,7 @@ export class Registries {
 
   /** Stands in for the schema workers: after a delay, it checks compatibility with `follows`, or uses the text as the fingerprint. */
   readonly #run = async (_kind: string, job: SchemaJobs['identify' | 'compare']['input']): Promise<unknown> => {
-    await new Promise<void>((resolve) => this.#timers.after(schemaCheckMs, resolve));
+    await wait(this.#timers, schemaCheckMs);
     const { type, text } = job.schema;
     if ('earlier' in job)
       return job.earlier.flatMap((old, earlier) => (follows(text, old.text) ? [] : [{ earlier, message: text }]));

@@ -1,9 +1,11 @@
 /** Clients that register, read and delete schemas at all nodes of a cluster, and make the nodes write snapshots. */
+
+import { wait } from '@ottla/base';
 import { nodeCaller } from '@ottla/broker';
 import type { Violation } from '../checkers/violation.ts';
 import type { Member } from '../cluster/cluster.ts';
 import type { ClusterExtension } from '../cluster/extension.ts';
-import type { ClusterSwarm } from '../cluster/swarm.ts';
+import { type ClusterSwarm, fewClients } from '../cluster/swarm.ts';
 import { recoveryCheckMs } from '../limits.ts';
 import { BaseActor } from '../workload/actor.ts';
 import type { Clients } from '../workload/clients.ts';
@@ -23,8 +25,6 @@ interface Shared {
 }
 
 export class SchemaWorkload implements ClusterExtension {
-  readonly topics: ReadonlyMap<string, number> = new Map();
-  readonly keys: ClusterExtension['keys'] = [];
   readonly #history = new SchemaHistory();
   readonly #plant: SchemaPlant | undefined;
   #shared: Shared | undefined;
@@ -37,16 +37,7 @@ export class SchemaWorkload implements ClusterExtension {
   swarm(): Partial<ClusterSwarm> {
     return {
       ...(this.#plant === undefined ? {} : { faults: ['slow-link'], safetyMs: 8000, wireMs: [1, 30], thinkMs: 60 }),
-      partitions: 1,
-      idempotentProducers: 1,
-      plainProducers: 0,
-      sdkProducers: 0,
-      sdkConsumers: 0,
-      administrators: 0,
-      topicRecreators: 0,
-      groupConsumers: 0,
-      classicMembers: 0,
-      assignedMembers: 0,
+      ...fewClients,
     };
   }
 
@@ -54,10 +45,6 @@ export class SchemaWorkload implements ClusterExtension {
     const shared = { history: this.#history, registries: new Registries(context.timers, this.#plant), members };
     this.#shared = shared;
     clients.add(clientCount, 'schemas', (name) => new SchemaClient(name, context, shared));
-  }
-
-  healed(): void {
-    // Called when the faults end. This workload has nothing to do then.
   }
 
   /** Checks every registration, and the order of the `chain` subject, on every node. Retries a node until it responds. */
@@ -73,7 +60,7 @@ export class SchemaWorkload implements ClusterExtension {
           (await registries.call(member, (service) => service.view(nodeCaller))).history(chain, 'with'),
         );
       } catch {
-        await new Promise<void>((resolve) => timers.after(recoveryCheckMs, resolve));
+        await wait(timers, recoveryCheckMs);
         await read(member);
       }
     };

@@ -143,7 +143,7 @@ export class Applications {
     return new Promise((_, onError) => {
       const handle = ({ data }: { readonly data: string }): string => {
         if (finishedElsewhere.has(data))
-          control.report({ invariant: 'standby-jobs', message: `the finished job ${data} runs again on ${site.name}` });
+          control.violate('standby-jobs', `the finished job ${data} runs again on ${site.name}`);
         handledJobs.add(data);
         return data;
       };

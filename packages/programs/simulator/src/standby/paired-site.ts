@@ -1,9 +1,8 @@
 /** A simulated site: one of two clusters on the same network, which an operator pairs as primary and standby through the SDK. */
 import { Admin } from '@ottla/admin';
-import { silentLogger } from '@ottla/base';
 import type { MetadataImage, SitePhase } from '@ottla/metadata-core';
 import type { Partition, PartitionTable } from '@ottla/partitions';
-import { createNodeCompression, nodeCrc32c, nodeHashing } from '@ottla/platform-node';
+import { nodeHashing } from '@ottla/platform-node';
 import { sitesService, type TakeSitePointResponse } from '@ottla/rpc';
 import { NodeStandby } from '@ottla/standby';
 import { Life, type SeededRandomness } from '@ottla/testing';
@@ -36,8 +35,6 @@ const security: ConstructorParameters<typeof NodeStandby>[0]['security'] = {
   encrypt: (_key, _vector, plain) => plain,
   decrypt: (_key, _vector, encrypted) => encrypted,
 };
-
-const tools = { compression: createNodeCompression(), crc32c: nodeCrc32c, logger: silentLogger };
 
 export class PairedSite {
   readonly name: string;
@@ -83,8 +80,7 @@ export class PairedSite {
         return Promise.resolve(node);
       },
       onError: (message) => {
-        if (swarm.faults.length === 0 && !this.expectsErrors)
-          control.report({ invariant: 'error-without-fault', message });
+        if (swarm.faults.length === 0 && !this.expectsErrors) control.violate('error-without-fault', message);
       },
     });
     this.admin = new Admin(this.client());
@@ -107,17 +103,12 @@ export class PairedSite {
 
   /** The options of an SDK client. Its timers and calls stop when `life`, its simulated process, ends. */
   client(life: Life = new Life()): SiteClient {
-    const { control, chance } = this.#options;
-    const { clock, timers } = control.time;
     this.#clients += 1;
-    const randomness = chance.stream(`client ${this.#clients}`);
-    const platform = {
-      ...tools,
-      clock,
-      timers: life.timers(timers),
-      randomness,
-      rpc: this.cluster.links.of('client', life),
-    };
+    const platform = this.cluster.clientPlatform(
+      'client',
+      this.#options.chance.stream(`client ${this.#clients}`),
+      life,
+    );
     return { bootstrapServers: this.cluster.bootstrapServers, platform, requestTimeoutMs: 5000 };
   }
 

@@ -9,8 +9,7 @@ import type { SitePhase } from '@ottla/metadata-core';
 import { Producer } from '@ottla/producer';
 import { createSeededRandomness, type SeededRandomness } from '@ottla/testing';
 import { ClusterNemesis } from '../cluster/nemesis.ts';
-import { NewestStates } from '../cluster/replicas.ts';
-import type { ClusterSimulationResult } from '../cluster/simulate-cluster.ts';
+import { type ClusterSimulationResult, clusterResult } from '../cluster/simulate-cluster.ts';
 import type { ClusterSwarm } from '../cluster/swarm.ts';
 import { History, partitionKey } from '../history/history.ts';
 import { RunControl, type RunOptions } from '../run-control.ts';
@@ -75,26 +74,13 @@ class StandbySimulation {
   }
 
   async run(): Promise<ClusterSimulationResult> {
-    const { time, timeline, violations } = this.#control;
-    try {
-      await this.#control.within(10 * settleMsMax, 'the run', this.#play());
-    } catch (error) {
-      this.#control.report({ invariant: 'run', message: `the run broke off: ${messageOf(error)}` });
-    }
-    return {
-      hash: timeline.hash,
-      violations,
-      virtualMs: time.elapsedMs,
+    await this.#control.play(this.#control.within(10 * settleMsMax, 'the run', this.#play()));
+    return clusterResult(this.#control, [...this.#primary.cluster.all, ...this.#standby.cluster.all], {
       acknowledgedRecords: this.#confirmed.inputs.size,
       polledRecords: this.#handledJobs.size,
-      starts: [...this.#primary.cluster.all, ...this.#standby.cluster.all].reduce(
-        (sum, { machine }) => sum + machine.starts,
-        0,
-      ),
       faults: this.#swarm.faults,
       events: this.#history.tally.counts,
-      timeline,
-    };
+    });
   }
 
   async #play(): Promise<void> {
@@ -129,7 +115,7 @@ class StandbySimulation {
     });
     await this.#waitForRecoveryPoint();
     if (this.#standby.image.standby?.setAside.size !== 0)
-      this.#report('standby-switch', 'a planned switch has set records aside');
+      this.#control.violate('standby-switch', 'a planned switch has set records aside');
   }
 
   /** Powers the primary off or cuts it off, and promotes the standby. The old primary must then set aside the inputs that are undone. */
@@ -152,7 +138,7 @@ class StandbySimulation {
       this.#control.onStep = undefined;
       const { coordination, standby } = next.image;
       if (coordination.revision <= before)
-        this.#report(
+        this.#control.violate(
           'standby-tokens',
           `era ${standby?.era} begins with revision ${coordination.revision}, after ${before}`,
         );
@@ -250,7 +236,7 @@ class StandbySimulation {
         }),
       );
       if (![...(site.image.standby?.setAside.values() ?? [])].some(({ topic }) => topic === 'newer'))
-        this.#report('standby-mistake', 'a rewind has deleted a topic without setting it aside');
+        this.#control.violate('standby-mistake', 'a rewind has deleted a topic without setting it aside');
       return;
     }
     await this.#withFaults('promotion after a stop', [site], async () => {
@@ -329,30 +315,20 @@ class StandbySimulation {
   }
 
   #fail(invariant: string, message: string): never {
-    this.#report(invariant, message);
+    this.#control.violate(invariant, message);
     throw new Error(message);
   }
 
-  #report(invariant: string, message: string): void {
-    this.#control.report({ invariant, message });
-  }
-
   #createFaultInjector(site: PairedSite, step: string): ClusterNemesis {
-    const control = this.#control;
     const other = site === this.#primary ? this.#standby : this.#primary;
     return new ClusterNemesis({
       cluster: site.cluster,
-      time: control.time,
+      control: this.#control,
       history: this.#history,
       chance: this.#chance.stream(`nemesis of ${site.name} during ${step}`),
       swarm: this.#swarm,
-      note: (what) => control.timeline.note('nemesis', what),
-      pause: (delayMs) => control.pause(delayMs),
-      states: new NewestStates(site.cluster.all),
       keys: () => [partitionKey('inputs', 0), partitionKey('results', 0), partitionKey('jobs', 0)],
       clients: () => other.cluster.hosts,
-      killClient: () => undefined,
-      extension: undefined,
     });
   }
 }

@@ -1,4 +1,4 @@
-import type { ObjectStore, Platform } from '@ottla/base';
+import { type ObjectStore, type Platform, wait } from '@ottla/base';
 import { type HoldForPointRequest, HoldStep, peerPointsService } from '@ottla/rpc';
 import type { Life } from '@ottla/testing';
 import type { NodeStorage } from '@ottla/tiers';
@@ -18,8 +18,7 @@ export function withLateHolds(peers: Peers, { timers, randomness }: Platform): P
     call: async (to, method, request) => {
       const isHold =
         method.path === peerPointsService.holdForPoint.path && (request as HoldForPointRequest).step === HoldStep.hold;
-      if (isHold && chance.uint32() % 4 === 0)
-        await new Promise<void>((resolve) => void timers.after(holdDelayMs, resolve));
+      if (isHold && chance.uint32() % 4 === 0) await wait(timers, holdDelayMs);
       return peers.call(to, method, request);
     },
   };

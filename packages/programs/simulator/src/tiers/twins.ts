@@ -1,5 +1,5 @@
 /** Compares each tiered partition of a run with its twin: an untiered log that has the same committed batches. */
-import type { PartitionIndex, Platform, TopicId } from '@ottla/base';
+import { type PartitionIndex, type Platform, type TopicId, wait } from '@ottla/base';
 import { openLogManager } from '@ottla/log';
 import { restoredLogSettings } from '@ottla/tiers';
 import type { Member } from '../cluster/cluster.ts';
@@ -105,7 +105,7 @@ export class Twins {
   async #askUntilResponse(key: PartitionKey): Promise<void> {
     const { context, violate } = this.#options;
     for (let [responded, failed] = [0, 0]; responded < finalQuestions;) {
-      await new Promise<void>((resolve) => void context.timers.after(responded === 0 || failed > 0 ? 100 : 0, resolve));
+      await wait(context.timers, responded === 0 || failed > 0 ? 100 : 0);
       const name = `final-${context.history.finalReads}-${key}-${responded}`;
       const hasResponse = (await this.compare(key, name, responded === 0)) !== undefined;
       [responded, failed] = hasResponse ? [responded + 1, 0] : [responded, failed + 1];

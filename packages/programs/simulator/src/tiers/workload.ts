@@ -2,7 +2,7 @@
  * Runs the transactional clients on tiered topics while the bucket fails. It compares each partition with its *twin*, an untiered log
  * with the same batches, and restores backup points.
  */
-import { messageOf, type Platform, type TopicId } from '@ottla/base';
+import { messageOf, type Platform, type TopicId, wait } from '@ottla/base';
 import { archiveOf, type MetadataCommand, type MetadataImage } from '@ottla/metadata-core';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import { createMemoryRpc } from '@ottla/rpc';
@@ -19,8 +19,7 @@ import { foundersCount, type Member } from '../cluster/cluster.ts';
 import { logOn, stateOn } from '../cluster/replicas.ts';
 import type { ClusterSwarm } from '../cluster/swarm.ts';
 import type { PartitionKey } from '../history/operations.ts';
-import { inexactCopies } from '../transactions/checkers/inexact-copy.ts';
-import { tornTransactions } from '../transactions/checkers/torn-transaction.ts';
+import { inexactCopies, tornTransactions } from '../transactions/checkers.ts';
 import { TransactionHistory } from '../transactions/history.ts';
 import { copiesTopic, ledgerTopic } from '../transactions/topics.ts';
 import { TransactionWorkload } from '../transactions/workload.ts';
@@ -127,7 +126,7 @@ export class TiersWorkload extends TransactionWorkload {
     this.#world.store.fate = this.#drawRequestFaults(context, chance);
     await twins.open(this.#world.platform);
     for (let turn = 0; context.history.finalReads < 2; turn += 1) {
-      await new Promise<void>((resolve) => void context.timers.after(turnMs, resolve));
+      await wait(context.timers, turnMs);
       twins.follow();
       if (context.phase() === 'over') continue;
       const { node } = chance.pick(this.#members()).machine;

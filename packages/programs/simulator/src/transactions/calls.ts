@@ -1,13 +1,11 @@
 /** The Kafka requests of transactions, with and without the epoch bump of KIP-890. */
+
 import * as kafka from '@ottla/kafka-protocol';
 import { indexOf, topicOf } from '../history/history.ts';
 import type { PartitionKey } from '../history/operations.ts';
 import { transactionTimeoutMs } from '../limits.ts';
-import { call } from '../workload/group-calls.ts';
-import type { Call } from '../workload/kafka-client.ts';
+import { type Call, callOf } from '../workload/kafka-client.ts';
 import { keysOf, ledgerTopic } from './topics.ts';
-
-const { ApiKey } = kafka;
 
 export interface Identity {
   readonly transactionalId: string;
@@ -37,19 +35,12 @@ function reduced<Response, Reduced>(whole: Call<Response>, reduce: (response: Re
 
 const replyOf = (errorCode = -1): Reply => ({ errorCode });
 
-export function coordinatorCall(kind: 'group' | 'transaction', key: string): Call<kafka.FindCoordinatorResponse> {
-  const codec = { encode: kafka.encodeFindCoordinatorRequest, decode: kafka.decodeFindCoordinatorResponse };
-  return call(ApiKey.FindCoordinator, 2, codec, { key, keyType: kind === 'group' ? 0 : 1 });
-}
-
 export function initCall(identity: Identity): Call<IdentityReply> {
-  const codec = { encode: kafka.encodeInitProducerIdRequest, decode: kafka.decodeInitProducerIdResponse };
-  return call(ApiKey.InitProducerId, 4, codec, { ...identity, transactionTimeoutMs });
+  return callOf(kafka.initProducerIdApi, 4, { ...identity, transactionTimeoutMs });
 }
 
 export function addPartitionCall({ identity }: Session, key: PartitionKey): Call<Reply> {
-  const codec = { encode: kafka.encodeAddPartitionsToTxnRequest, decode: kafka.decodeAddPartitionsToTxnResponse };
-  const whole = call(ApiKey.AddPartitionsToTxn, 3, codec, {
+  const whole = callOf(kafka.addPartitionsToTxnApi, 3, {
     v3AndBelowTransactionalId: identity.transactionalId,
     v3AndBelowProducerId: identity.producerId,
     v3AndBelowProducerEpoch: identity.producerEpoch,
@@ -61,8 +52,7 @@ export function addPartitionCall({ identity }: Session, key: PartitionKey): Call
 }
 
 export function writeCall({ identity, raisesEpoch }: Session, key: PartitionKey, records: Uint8Array): Call<Reply> {
-  const codec = { encode: kafka.encodeProduceRequest, decode: kafka.decodeProduceResponse };
-  const whole = call(ApiKey.Produce, raisesEpoch ? 12 : 9, codec, {
+  const whole = callOf(kafka.produceApi, raisesEpoch ? 12 : 9, {
     transactionalId: identity.transactionalId,
     acks: -1,
     timeoutMs: 2000,
@@ -72,28 +62,24 @@ export function writeCall({ identity, raisesEpoch }: Session, key: PartitionKey,
 }
 
 export function addOffsetsCall({ identity }: Session, groupId: string): Call<Reply> {
-  const codec = { encode: kafka.encodeAddOffsetsToTxnRequest, decode: kafka.decodeAddOffsetsToTxnResponse };
-  return call(ApiKey.AddOffsetsToTxn, 3, codec, { ...identity, groupId });
+  return callOf(kafka.addOffsetsToTxnApi, 3, { ...identity, groupId });
 }
 
 /** Commits an offset for the first partition of the `ledger` topic. */
 export function offsetCall({ identity, raisesEpoch }: Session, groupId: string, committedOffset: number): Call<Reply> {
-  const codec = { encode: kafka.encodeTxnOffsetCommitRequest, decode: kafka.decodeTxnOffsetCommitResponse };
   const topics = [{ name: ledgerTopic, partitions: [{ partitionIndex: 0, committedOffset, committedMetadata: null }] }];
-  const whole = call(ApiKey.TxnOffsetCommit, raisesEpoch ? 5 : 3, codec, { ...identity, groupId, topics });
+  const whole = callOf(kafka.txnOffsetCommitApi, raisesEpoch ? 5 : 3, { ...identity, groupId, topics });
   return reduced(whole, (response) => replyOf(response.topics[0]?.partitions[0]?.errorCode));
 }
 
 export function endCall({ identity, raisesEpoch }: Session, committed: boolean): Call<IdentityReply> {
-  const codec = { encode: kafka.encodeEndTxnRequest, decode: kafka.decodeEndTxnResponse };
-  return call(ApiKey.EndTxn, raisesEpoch ? 5 : 3, codec, { ...identity, committed });
+  return callOf(kafka.endTxnApi, raisesEpoch ? 5 : 3, { ...identity, committed });
 }
 
 /** The offsets of a group for all partitions of the `ledger` topic. Fails while a transaction has pending ones. */
 export function stableOffsetsCall(groupId: string): Call<Reply & { readonly offsets: readonly number[] }> {
-  const codec = { encode: kafka.encodeOffsetFetchRequest, decode: kafka.decodeOffsetFetchResponse };
   const topics = [{ name: ledgerTopic, partitionIndexes: keysOf(ledgerTopic).map(indexOf) }];
-  return reduced(call(ApiKey.OffsetFetch, 7, codec, { groupId, topics, requireStable: true }), (response) => {
+  return reduced(callOf(kafka.offsetFetchApi, 7, { groupId, topics, requireStable: true }), (response) => {
     const partitions = response.topics[0]?.partitions ?? [];
     const errorCode = [response, ...partitions].find((one) => one.errorCode !== 0)?.errorCode ?? 0;
     return { errorCode, offsets: partitions.map(({ committedOffset }) => committedOffset) };
@@ -106,14 +92,8 @@ export function readCall(
   fetchOffset: number,
   maxBytes: number,
 ): Call<Reply & Partial<kafka.FetchResponsePartitionData>> {
-  const codec = { encode: kafka.encodeFetchRequest, decode: kafka.decodeFetchResponse };
   const partitions = [{ partition: indexOf(key), fetchOffset, partitionMaxBytes: maxBytes }];
-  const request = {
-    maxWaitMs: 0,
-    minBytes: 0,
-    maxBytes,
-    isolationLevel: 1,
-    topics: [{ topic: topicOf(key), partitions }],
-  };
-  return reduced(call(ApiKey.Fetch, 12, codec, request), ({ responses }) => responses[0]?.partitions[0] ?? replyOf());
+  const topics = [{ topic: topicOf(key), partitions }];
+  const whole = callOf(kafka.fetchApi, 12, { maxWaitMs: 0, minBytes: 0, maxBytes, isolationLevel: 1, topics });
+  return reduced(whole, ({ responses }) => responses[0]?.partitions[0] ?? replyOf());
 }

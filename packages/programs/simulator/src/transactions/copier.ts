@@ -6,7 +6,6 @@ import { partitionKey } from '../history/history.ts';
 import { groupSessionMs, transactionTimeoutMs } from '../limits.ts';
 import { BaseActor } from '../workload/actor.ts';
 import type { Context } from '../workload/surroundings.ts';
-import { clientLogger } from '../world/client-logger.ts';
 import type { TransactionHistory } from './history.ts';
 import { copiersGroup, copiesTopic, ledgerTopic } from './topics.ts';
 
@@ -21,26 +20,12 @@ export class Copier extends BaseActor {
   readonly #transactionalId: string;
   #pair: Pair | undefined;
   #pairs = 0;
-  #commits = 0;
+  override acknowledged = 0;
 
   constructor(name: string, context: Context, role: { history: TransactionHistory; transactionalId: string }) {
     super(name, context);
     this.#history = role.history;
     this.#transactionalId = role.transactionalId;
-  }
-
-  override get acknowledged(): number {
-    return this.#commits;
-  }
-
-  override kill(): void {
-    super.kill();
-    void this.#close();
-  }
-
-  override async run(): Promise<void> {
-    await super.run();
-    await this.#close();
   }
 
   override async step(): Promise<void> {
@@ -50,7 +35,7 @@ export class Copier extends BaseActor {
       await this.#copy(this.#pair);
     } catch (error) {
       // A late call of its killed predecessor has taken the transactional id, so start again with new clients.
-      if (error instanceof ProducerFencedError) await this.#close();
+      if (error instanceof ProducerFencedError) await this.closeSdk();
       throw error;
     }
   }
@@ -79,20 +64,13 @@ export class Copier extends BaseActor {
       if (this.random.chance(0.04)) await this.pause(this.random.between(1, 2 * transactionTimeoutMs));
       if (this.random.chance(0.2)) throw new Error('the copier aborts');
     });
-    this.#commits += 1;
+    this.acknowledged += 1;
     history.tally.add('commit of a copier');
   }
 
   #open(): Pair {
-    const { clock, timers, tools, brokers } = this.context;
     this.#pairs += 1;
-    const randomness = this.random.stream(`sdk-${this.#pairs}`);
-    const common = {
-      bootstrapServers: brokers.bootstrapServers,
-      clientId: this.name,
-      platform: { clock, timers, rpc: this.context.rpcOf(this.name), randomness, ...tools, logger: clientLogger },
-      requestTimeoutMs: 2000,
-    };
+    const common = this.sdkOptions(`sdk-${this.#pairs}`);
     const consumer = new Consumer<string | null, string | null>({
       ...common,
       keyDeserializer: serdes.string,
@@ -114,7 +92,7 @@ export class Copier extends BaseActor {
     return { consumer, producer, isReady: false };
   }
 
-  async #close(): Promise<void> {
+  override async closeSdk(): Promise<void> {
     const pair = this.#pair;
     this.#pair = undefined;
     await Promise.all([pair?.producer.close(0), pair?.consumer.close()]);

@@ -1,12 +1,12 @@
 /** Brings calls to the leader or the coordinator that they are for. It can delay and double them, which also reorders them. */
-import { describeError, ErrorCode, messageOf } from '@ottla/base';
+import { ErrorCode, messageOf } from '@ottla/base';
 import { indexOf, topicOf } from '../history/history.ts';
 import { lateCallMsMax, transactionAttemptsMax } from '../limits.ts';
 import type { BaseActor } from '../workload/actor.ts';
-import { metadataCall } from '../workload/kafka-calls.ts';
+import { coordinatorCall, errorName, metadataCall } from '../workload/kafka-calls.ts';
 import { type Call, KafkaClient } from '../workload/kafka-client.ts';
 import { kafkaPort } from '../world/machine.ts';
-import { coordinatorCall, type Reply } from './calls.ts';
+import type { Reply } from './calls.ts';
 
 /** The leader of a partition, or the coordinator of a group or of a transactional id. */
 export type Route = readonly [kind: 'partition' | 'group' | 'transaction', key: string];
@@ -115,7 +115,7 @@ export class Courier {
       this.#hosts.set(name, host);
       result = await connect(host).call(call);
       if (result.errorCode === ErrorCode.NONE) return result;
-      this.#actor.note(`call ${call.key} for ${name} at ${host}: ${describeError(result.errorCode as ErrorCode).name}`);
+      this.#actor.note(`call ${call.key} for ${name} at ${host}: ${errorName(result.errorCode)}`);
     } catch (error) {
       this.#actor.note(`call ${call.key} for ${name}: ${messageOf(error)}`);
     }

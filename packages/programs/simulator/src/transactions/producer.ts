@@ -44,7 +44,7 @@ export class TransactionalProducer extends BaseActor {
   readonly #committedKeys = new Map<PartitionKey, string>();
   #session: Session;
   #needsInit = true;
-  #commits = 0;
+  override acknowledged = 0;
 
   constructor(name: string, context: Context, role: ProducerRole) {
     super(name, context);
@@ -53,10 +53,6 @@ export class TransactionalProducer extends BaseActor {
     this.#courier = new Courier(this, raisesEpoch ? 'late' : 'prompt');
     this.#coordinator = ['transaction', transactionalId];
     this.#session = { identity: { transactionalId, ...noIdentity }, raisesEpoch };
-  }
-
-  override get acknowledged(): number {
-    return this.#commits;
   }
 
   override async run(): Promise<void> {
@@ -163,7 +159,7 @@ export class TransactionalProducer extends BaseActor {
     if (this.#role.raisesEpoch) this.#adopt(reply);
     if (!commits) return;
     transaction.committedAt = history.moment();
-    this.#commits += 1;
+    this.acknowledged += 1;
     for (const { key, value } of transaction.writes) this.#committedKeys.set(key, value);
   }
 

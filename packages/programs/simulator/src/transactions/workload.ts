@@ -1,13 +1,13 @@
 /** The workload of the `transactions` scenario. Producers write to the `ledger` topic, and copiers copy it exactly once. */
 import type { Violation } from '../checkers/violation.ts';
 import type { ClusterExtension } from '../cluster/extension.ts';
-import type { ClusterSwarm } from '../cluster/swarm.ts';
+import { type ClusterSwarm, fewClients } from '../cluster/swarm.ts';
 import type { PartitionKey } from '../history/operations.ts';
 import { Catalog } from '../workload/catalog.ts';
 import type { Clients } from '../workload/clients.ts';
 import { ReplicaAdministrator } from '../workload/replica-administrator.ts';
 import type { Context } from '../workload/surroundings.ts';
-import { checkTransactions } from './checkers/checkers.ts';
+import { checkTransactions } from './checkers.ts';
 import { Copier } from './copier.ts';
 import { TransactionHistory } from './history.ts';
 import { TransactionalProducer } from './producer.ts';
@@ -42,16 +42,7 @@ export class TransactionWorkload implements ClusterExtension {
     return {
       settings: { 'transaction.state.log.num.partitions': String(statePartitions) },
       safetyMs: safetyMs + 4000,
-      partitions: 1,
-      idempotentProducers: 1,
-      plainProducers: 0,
-      sdkProducers: 0,
-      sdkConsumers: 0,
-      administrators: 0,
-      topicRecreators: 0,
-      groupConsumers: 0,
-      classicMembers: 0,
-      assignedMembers: 0,
+      ...fewClients,
     };
   }
 

@@ -2,8 +2,7 @@
 import { messageOf } from '@ottla/base';
 import type { Violation } from '../checkers/violation.ts';
 import type { ClusterExtension } from '../cluster/extension.ts';
-import type { ClusterSwarm } from '../cluster/swarm.ts';
-import { partitionKey } from '../history/history.ts';
+import { type ClusterSwarm, fewClients } from '../cluster/swarm.ts';
 import { connectionOf } from '../keys/clients.ts';
 import { configure, longTimeoutConnection } from '../keys/workload.ts';
 import { BaseActor } from '../workload/actor.ts';
@@ -17,11 +16,6 @@ export class TransfersWorkload implements ClusterExtension {
     [accountsTopic, 2],
     [receiptsTopic, 1],
   ]);
-  readonly keys: ClusterExtension['keys'] = [
-    partitionKey(accountsTopic, 0),
-    partitionKey(accountsTopic, 1),
-    partitionKey(receiptsTopic, 0),
-  ];
   readonly #audit = new TransferAudit();
 
   /** Overrides the drawn configuration: a short run on fast machines, and only one default producer and consumer. */
@@ -40,19 +34,8 @@ export class TransfersWorkload implements ClusterExtension {
       compacts: false,
       batchRecordsMax: 30,
       valueBytesMax: 20,
-      topics: 1,
-      partitions: 1,
-      consumers: 1,
-      idempotentProducers: 1,
-      plainProducers: 0,
-      sdkProducers: 0,
-      sdkConsumers: 0,
-      administrators: 0,
+      ...fewClients,
       replicaAdministrators: 0,
-      topicRecreators: 0,
-      groupConsumers: 0,
-      classicMembers: 0,
-      assignedMembers: 0,
     };
   }
 
@@ -60,10 +43,6 @@ export class TransfersWorkload implements ClusterExtension {
   start(clients: Clients, context: Context): void {
     void configure(context, accountsTopic, { 'key.index.enable': 'true', 'retention.ms': '-1' });
     clients.add(3, 'teller', (name) => new Teller(name, context, this.#audit));
-  }
-
-  healed(): void {
-    // This workload has no faults of its own.
   }
 
   /** Reads all accounts and receipts, and compares them with the results that the tellers got. */
@@ -79,7 +58,7 @@ export class TransfersWorkload implements ClusterExtension {
 class Teller extends BaseActor {
   readonly #audit: TransferAudit;
   readonly #bank: Bank;
-  #booked = 0;
+  override acknowledged = 0;
 
   constructor(name: string, context: Context, audit: TransferAudit) {
     super(name, context);
@@ -87,18 +66,8 @@ class Teller extends BaseActor {
     this.#bank = new Bank(connectionOf(name, context), this.random.pick([1000, 2500]));
   }
 
-  override get acknowledged(): number {
-    return this.#booked;
-  }
-
-  override kill(): void {
-    super.kill();
-    void this.#bank.close();
-  }
-
-  override async run(): Promise<void> {
-    await super.run();
-    await this.#bank.close();
+  override closeSdk(): Promise<void> {
+    return this.#bank.close();
   }
 
   override async step(): Promise<void> {
@@ -112,7 +81,7 @@ class Teller extends BaseActor {
     try {
       const result = await this.#bank.transfer(serial);
       end(result);
-      if (result === 'booked') this.#booked += 1;
+      if (result === 'booked') this.acknowledged += 1;
       this.context.history.tally.add(`${result} transfer`);
       this.note(`transfer ${serial}: ${result}`);
     } catch (error) {

@@ -1,5 +1,5 @@
 /** Deletes records, changes configs, creates topics and deletes them again. */
-import { describeError, ErrorCode } from '@ottla/base';
+import { ErrorCode } from '@ottla/base';
 import { indexOf, partitionKey, topicOf } from '../history/history.ts';
 import { BaseActor } from './actor.ts';
 import { createTopicCall, deleteRecordsCall, deleteTopicCall, metadataCall, setConfigCall } from './kafka-calls.ts';
@@ -40,7 +40,7 @@ export class Administrator extends BaseActor {
     const result = topics[0]?.partitions[0];
     if (result?.errorCode === ErrorCode.NONE)
       history.recordDeletions.push({ key, logStart: result.lowWatermark, polls: history.polls.length });
-    this.#note('records deleted', `${key} before ${offset}: low ${result?.lowWatermark}`, result?.errorCode);
+    this.noteResponse('records deleted', `${key} before ${offset}: low ${result?.lowWatermark}`, result?.errorCode);
   }
 
   async #configure(): Promise<void> {
@@ -50,7 +50,7 @@ export class Administrator extends BaseActor {
     const topic = this.random.pick(topics);
     const value = this.random.pick(values);
     const { responses } = await this.client.call(setConfigCall(topic, name, value));
-    this.#note('config set', `${topic}: ${name}=${value}`, responses[0]?.errorCode);
+    this.noteResponse('config set', `${topic}: ${name}=${value}`, responses[0]?.errorCode);
   }
 
   async #create(): Promise<void> {
@@ -61,7 +61,7 @@ export class Administrator extends BaseActor {
       createTopicCall(topic, partitions, replicationConfigs(brokers), brokers.replicationFactor),
     );
     const code = topics[0]?.errorCode;
-    this.#note('topic created', topic, code);
+    this.noteResponse('topic created', topic, code);
     if (code === ErrorCode.NONE) this.#use(topic, partitions);
   }
 
@@ -69,7 +69,7 @@ export class Administrator extends BaseActor {
     const topic = this.#newName('auto');
     const { topics } = await this.client.call(metadataCall([topic], true));
     const code = topics[0]?.errorCode;
-    this.#note('topic created automatically', topic, code);
+    this.noteResponse('topic created automatically', topic, code);
     if (code === ErrorCode.NONE) this.#use(topic, topics[0]?.partitions.length ?? 0);
   }
 
@@ -81,7 +81,7 @@ export class Administrator extends BaseActor {
     this.context.history.deletedTopics.add(topic);
     this.note(`deletes ${topic}`);
     const { responses } = await this.client.call(deleteTopicCall(topic));
-    this.#note('topic deleted', topic, responses[0]?.errorCode);
+    this.noteResponse('topic deleted', topic, responses[0]?.errorCode);
   }
 
   #use(topic: string, partitions: number): void {
@@ -93,10 +93,5 @@ export class Administrator extends BaseActor {
   #newName(kind: string): string {
     this.#serial += 1;
     return `${kind}-${this.name}-${this.#serial}`;
-  }
-
-  #note(what: string, where: string, code: number | undefined): void {
-    if (code === ErrorCode.NONE) this.context.history.tally.add(what);
-    this.note(`${what} ${where}: ${code === undefined ? 'no answer' : describeError(code as ErrorCode).name}`);
   }
 }

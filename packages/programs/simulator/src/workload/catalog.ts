@@ -1,5 +1,6 @@
 /** The topics that the clients use. */
-import { partitionKey } from '../history/history.ts';
+
+import { partitionKeys } from '../history/history.ts';
 import type { PartitionKey } from '../history/operations.ts';
 
 /** Topics and their numbers of partitions. */
@@ -10,12 +11,12 @@ export class Catalog {
 
   add(topic: string, partitions: number): void {
     this.#topics.set(topic, partitions);
-    this.#listKeys();
+    this.#keys = partitionKeys(this.#topics);
   }
 
   remove(topic: string): void {
     this.#topics.delete(topic);
-    this.#listKeys();
+    this.#keys = partitionKeys(this.#topics);
   }
 
   /** Marks a topic as private to one client. */
@@ -33,11 +34,5 @@ export class Catalog {
 
   get keys(): readonly PartitionKey[] {
     return this.#keys;
-  }
-
-  #listKeys(): void {
-    this.#keys = [...this.#topics].flatMap(([topic, partitions]) =>
-      Array.from({ length: partitions }, (_, index) => partitionKey(topic, index)),
-    );
   }
 }

@@ -1,6 +1,9 @@
 /** All clients of a run: creates them, replaces killed ones, and reports their progress. */
-import { describeError, ErrorCode, messageOf } from '@ottla/base';
-import type { Actor } from './actor.ts';
+import { ErrorCode, messageOf } from '@ottla/base';
+import { checkTraffic } from '../checkers/history-checkers.ts';
+import { recoveryCheckMs } from '../limits.ts';
+import type { RunControl } from '../run-control.ts';
+import type { BaseActor } from './actor.ts';
 import { Administrator } from './administrator.ts';
 import { ClusterClient } from './cluster-client.ts';
 import { Consumer } from './consumer.ts';
@@ -8,7 +11,7 @@ import { groupPartitions, groupTopic } from './group-calls.ts';
 import { GroupConsumer } from './group-consumer.ts';
 import { AssignedMember, ClassicMember } from './group-member.ts';
 import { IdempotentProducer } from './idempotent-producer.ts';
-import { createTopicCall } from './kafka-calls.ts';
+import { createTopicCall, errorName } from './kafka-calls.ts';
 import { PlainProducer } from './plain-producer.ts';
 import { ReplicaAdministrator } from './replica-administrator.ts';
 import { SdkConsumer } from './sdk-consumer.ts';
@@ -17,12 +20,11 @@ import type { Context } from './surroundings.ts';
 import { topicConfigs } from './topic-configs.ts';
 import { TopicRecreator } from './topic-recreator.ts';
 
-type Make = (name: string, context: Context) => Actor;
+type Make = (name: string, context: Context) => BaseActor;
 
 interface Member {
-  readonly actor: Actor;
+  readonly actor: BaseActor;
   readonly make: Make;
-  readonly run: Promise<void>;
 }
 
 /** The clients. */
@@ -43,13 +45,8 @@ export class Clients {
 
   /** Creates the first topics of the clients. Retries until they exist. Only a scenario's own clients use the `hidden` ones. */
   async makeTopics(hidden: ReadonlyMap<string, number> = new Map()): Promise<void> {
-    const { network, timers, swarm, catalog, brokers } = this.#context;
-    const client = new ClusterClient({
-      network: network.host('setup'),
-      timers,
-      hosts: brokers.hosts,
-      clientId: 'setup',
-    });
+    const { swarm, catalog } = this.#context;
+    const client = new ClusterClient('setup', this.#context);
     for (let number = 1; number <= swarm.topics; number += 1) {
       const topic = `topic-${number}`;
       await this.#makeTopic(client, topic, swarm.partitions);
@@ -89,8 +86,20 @@ export class Clients {
     this.add(1, kind, member.make);
   }
 
+  /** Waits until each running producer has got further acknowledgements, and the whole run had enough traffic. */
+  async untilServed(control: RunControl, limitMs: number): Promise<void> {
+    const before = this.#acknowledged();
+    const isServed = (): boolean => {
+      const now = this.#acknowledged();
+      const isEach = [...before].every(([name, count]) => (now.get(name) ?? 0) > count);
+      return isEach && checkTraffic(this.#context.history).length === 0;
+    };
+    if (!(await control.until(limitMs, recoveryCheckMs, isServed)))
+      control.violate('liveness', `not every client is served ${limitMs} ms after the last fault`);
+  }
+
   /** The number of acknowledged batches of each running client that writes. */
-  acknowledged(): ReadonlyMap<string, number> {
+  #acknowledged(): ReadonlyMap<string, number> {
     const counts = new Map<string, number>();
     for (const [name, { actor }] of this.#members)
       if (actor.acknowledged !== undefined) counts.set(name, actor.acknowledged);
@@ -108,9 +117,8 @@ export class Clients {
       this.#serial += 1;
       const name = `${kind}-${this.#serial}`;
       const actor = make(name, this.#context);
-      const run = actor.run();
-      this.#members.set(name, { actor, make, run });
-      this.#runs.push(run);
+      this.#runs.push(actor.run());
+      this.#members.set(name, { actor, make });
     }
   }
 
@@ -122,7 +130,7 @@ export class Clients {
       try {
         const { topics } = await client.call(createTopicCall(topic, partitions, configs, replicationFactor));
         const code = topics[0]?.errorCode as ErrorCode;
-        timeline.note('setup', `create ${topic}: ${describeError(code).name}`);
+        timeline.note('setup', `create ${topic}: ${errorName(code)}`);
         if (code === ErrorCode.NONE || code === ErrorCode.TOPIC_ALREADY_EXISTS) break;
       } catch (error) {
         timeline.note('setup', messageOf(error));

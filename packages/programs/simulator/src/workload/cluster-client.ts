@@ -2,20 +2,13 @@
  * The connections of one client to all brokers, and the partition leaders that it knows. With a single broker there is
  * nothing to find out, and no request for it.
  */
-import { type ByteNetwork, ErrorCode, type Timers } from '@ottla/base';
+import { ErrorCode } from '@ottla/base';
 import { partitionKey, topicOf } from '../history/history.ts';
 import type { PartitionKey } from '../history/operations.ts';
 import { kafkaPort } from '../world/machine.ts';
 import { metadataCall } from './kafka-calls.ts';
 import { type Call, KafkaClient } from './kafka-client.ts';
-
-export interface ClusterClientOptions {
-  readonly network: ByteNetwork;
-  readonly timers: Timers;
-  readonly clientId: string;
-  /** The hosts of the brokers, in the order of their ids, which begin at 1. */
-  readonly hosts: readonly string[];
-}
+import type { Context } from './surroundings.ts';
 
 export class ClusterClient {
   readonly #brokers: readonly KafkaClient[];
@@ -24,15 +17,14 @@ export class ClusterClient {
   /** The index of the broker for requests that each broker can serve. */
   #anyBrokerIndex = 0;
 
-  constructor({ hosts, ...options }: ClusterClientOptions) {
-    this.#brokers = hosts.map((host) => {
+  /** `name`: the host of the client, and its id. */
+  constructor(name: string, { network, timers, brokers }: Context) {
+    const options = { network: network.host(name), timers, port: kafkaPort, clientId: name };
+    this.#brokers = brokers.hosts.map((host) => {
       const broker: KafkaClient = new KafkaClient({
         ...options,
         host,
-        port: kafkaPort,
-        onDropped: () => {
-          this.#onConnectionLost(broker);
-        },
+        onDropped: () => this.#onConnectionLost(broker),
       });
       return broker;
     });

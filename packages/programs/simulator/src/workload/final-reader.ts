@@ -1,5 +1,5 @@
 /** A new client that reads every partition of every topic from the beginning to its end. */
-import { ErrorCode, messageOf } from '@ottla/base';
+import { ErrorCode, messageOf, wait } from '@ottla/base';
 import { partitionKey } from '../history/history.ts';
 import type { PartitionKey } from '../history/operations.ts';
 import type { Catalog } from './catalog.ts';
@@ -22,13 +22,7 @@ const form = {
 /** Resolves when everything was read. Retries without a limit; the caller limits the time. */
 export async function readEverything(context: Context, finalRead: number): Promise<void> {
   const name = `final-${finalRead}`;
-  const { network, timers, brokers } = context;
-  const client = new ClusterClient({
-    network: network.host(name),
-    timers,
-    hosts: brokers.hosts,
-    clientId: name,
-  });
+  const client = new ClusterClient(name, context);
   const reader = new Reader({ name, client, context, finalRead });
   for (let isDone = false; !isDone;) {
     let records = 0;
@@ -39,7 +33,7 @@ export async function readEverything(context: Context, finalRead: number): Promi
     } catch (error) {
       context.timeline.note(name, `trouble: ${messageOf(error)}`);
     }
-    await new Promise<void>((resolve) => void timers.after(records > 0 || isDone ? 0 : idlePauseMs, resolve));
+    await wait(context.timers, records > 0 || isDone ? 0 : idlePauseMs);
   }
   client.close();
 }

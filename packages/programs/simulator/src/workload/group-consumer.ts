@@ -4,15 +4,13 @@
  * itself, or processes records in `run` and lets the SDK commit.
  */
 import { messageOf } from '@ottla/base';
-import { Consumer, serdes, type TopicPartition } from '@ottla/consumer';
+import { Consumer, type ConsumerRecord, serdes, type TopicPartition } from '@ottla/consumer';
 import { indexOf, partitionKey, topicOf } from '../history/history.ts';
 import type { PartitionKey } from '../history/operations.ts';
 import { groupSessionMs } from '../limits.ts';
-import { clientLogger } from '../world/client-logger.ts';
 import { BaseActor } from './actor.ts';
-import { isFinished, runForAWhile } from './sdk-handlers.ts';
+import { isFinished, recordPoll, runForAWhile } from './sdk-handlers.ts';
 import type { Context } from './surroundings.ts';
-import { textValue } from './values.ts';
 
 const groupId = 'readers';
 
@@ -28,13 +26,9 @@ export class GroupConsumer extends BaseActor {
 
   constructor(name: string, context: Context) {
     super(name, context);
-    const { clock, timers, tools } = context;
-    const rpc = context.rpcOf(name);
     this.#usesEachRecord = this.random.chance(0.5);
     this.#consumer = new Consumer<string | null, string | null>({
-      bootstrapServers: context.brokers.bootstrapServers,
-      clientId: name,
-      platform: { clock, timers, rpc, randomness: this.random.stream('sdk'), ...tools, logger: clientLogger },
+      ...this.sdkOptions(),
       keyDeserializer: serdes.string,
       valueDeserializer: serdes.string,
       groupId,
@@ -43,20 +37,13 @@ export class GroupConsumer extends BaseActor {
       autoCommitIntervalMs: 200,
       autoOffsetReset: 'earliest',
       isolationLevel: 'read_uncommitted',
-      requestTimeoutMs: 2000,
       fetchMaxWaitMs: this.random.pick([50, 300]),
       maxPollRecords: this.random.pick([10, 500]),
     });
   }
 
-  override kill(): void {
-    super.kill();
-    void this.#consumer.close();
-  }
-
-  override async run(): Promise<void> {
-    await super.run();
-    await this.#consumer.close();
+  override closeSdk(): Promise<void> {
+    return this.#consumer.close();
   }
 
   override async step(): Promise<void> {
@@ -64,13 +51,10 @@ export class GroupConsumer extends BaseActor {
     if (this.#usesEachRecord) return this.#runForAWhile();
     const records = await this.#consumer.poll(this.random.pick([0, 50, 300]));
     if (this.isKilled) return;
-    const values = new Map<PartitionKey, { readonly offset: number; readonly value: string }[]>();
-    for (const { topic, partition, offset, key: name, value } of records) {
-      const key = partitionKey(topic, partition);
-      values.getOrInsert(key, []).push({ offset, value: textValue(name ?? '', value ?? '') });
-      this.#uncommittedOffsets.set(key, offset + 1);
+    for (const [key, found] of Map.groupBy(records, ({ topic, partition }) => partitionKey(topic, partition))) {
+      for (const { offset } of found) this.#uncommittedOffsets.set(key, offset + 1);
+      this.#recordPoll(key, found);
     }
-    for (const [key, found] of values) this.#recordPoll(key, found);
     if (this.#uncommittedOffsets.size > 0 && this.random.chance(0.5)) await this.#commit();
   }
 
@@ -82,10 +66,9 @@ export class GroupConsumer extends BaseActor {
       orderBy: this.random.pick(['partition', 'key'] as const),
       eachRecord: async (record) => {
         if (!(await isFinished(this, consumer, record))) return;
-        const { topic, partition, offset, key: name, value } = record;
         // Records of different keys may finish in any order. A new assignment number for each one exempts them from the order check.
         this.#assignment += 1;
-        this.#recordPoll(partitionKey(topic, partition), [{ offset, value: textValue(name ?? '', value ?? '') }]);
+        this.#recordPoll(partitionKey(record.topic, record.partition), [record]);
       },
     });
     if (!this.isKilled) await this.#recordCommittedOffsets(consumer.assignment());
@@ -146,21 +129,7 @@ export class GroupConsumer extends BaseActor {
     this.note(`committed ${offsets.map((entry) => entry.join('@')).join(' ')}`);
   }
 
-  #recordPoll(key: PartitionKey, records: readonly { readonly offset: number; readonly value: string }[]): void {
-    const position = records[0]?.offset ?? 0;
-    this.context.history.poll({
-      consumer: this.name,
-      assignment: this.#assignment,
-      key,
-      position,
-      records,
-      // `poll` does not return the bounds of the log. These values turn their checks off.
-      logStart: -1,
-      highWatermark: Number.MAX_SAFE_INTEGER,
-      // 0 marks a read during the workload, as opposed to a final read.
-      finalRead: 0,
-      group: groupId,
-    });
-    this.note(`${key}: ${records.length} from ${position}`);
+  #recordPoll(key: PartitionKey, records: readonly ConsumerRecord<string | null, string | null>[]): void {
+    recordPoll(this, { assignment: this.#assignment, key, position: records[0]?.offset ?? 0, group: groupId }, records);
   }
 }

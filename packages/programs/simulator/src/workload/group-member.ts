@@ -4,7 +4,7 @@
  *
  *   joining ── assignment ──▶ reading the offsets ──▶ committing ── rebalance, fenced ──▶ joining
  */
-import { describeError, ErrorCode, type TopicId } from '@ottla/base';
+import { ErrorCode, type TopicId } from '@ottla/base';
 import {
   type ConsumerGroupHeartbeatResponse,
   decodeConsumerProtocolAssignment,
@@ -18,7 +18,7 @@ import {
   commitCall,
   committedCall,
   consumerHeartbeatCall,
-  findCoordinatorCall,
+  groupId,
   groupPartitions,
   groupTopic,
   heartbeatCall,
@@ -26,7 +26,7 @@ import {
   leaveCall,
   syncCall,
 } from './group-calls.ts';
-import { metadataCall, topicIdsOf } from './kafka-calls.ts';
+import { coordinatorCall, errorName, metadataCall, topicIdsOf } from './kafka-calls.ts';
 
 /** What both protocols have in common: the positions and their commits. */
 abstract class GroupMember extends BaseActor {
@@ -35,17 +35,13 @@ abstract class GroupMember extends BaseActor {
   isStable = false;
   /** The next offset of each assigned partition. */
   readonly positions: Map<number, number> = new Map<number, number>();
-  #commits = 0;
+  override acknowledged = 0;
   #hasCoordinator = false;
-
-  override get acknowledged(): number {
-    return this.#commits;
-  }
 
   override async step(): Promise<void> {
     if (!this.isWorking()) return;
     if (!this.#hasCoordinator) {
-      const { errorCode, nodeId } = await this.client.call(findCoordinatorCall());
+      const { errorCode, nodeId } = await this.client.call(coordinatorCall('group', groupId));
       this.#hasCoordinator = errorCode === ErrorCode.NONE;
       if (this.#hasCoordinator) this.client.useCoordinator(nodeId);
       return;
@@ -72,7 +68,7 @@ abstract class GroupMember extends BaseActor {
     const { errorCode, topics } = await this.client.callCoordinator(committedCall(added));
     const found = topics[0]?.partitions ?? [];
     if (errorCode !== ErrorCode.NONE || found.length !== added.length) {
-      this.note(`offsets: ${nameOf(errorCode)}`);
+      this.note(`offsets: ${errorName(errorCode)}`);
       this.isStable = false;
       return;
     }
@@ -87,7 +83,7 @@ abstract class GroupMember extends BaseActor {
 
   /** Handles an error from the coordinator: the member must join again, and may lose its partitions and its id. */
   refused(code: number): void {
-    this.note(nameOf(code));
+    this.note(errorName(code));
     this.isStable = false;
     if (code === ErrorCode.NOT_COORDINATOR) this.#hasCoordinator = false;
     if (code === ErrorCode.REBALANCE_IN_PROGRESS || code === ErrorCode.NOT_COORDINATOR) return;
@@ -112,7 +108,7 @@ abstract class GroupMember extends BaseActor {
         this.#recordOffset('committed', partitionIndex, offsets.get(partitionIndex) ?? 0, startedAt);
       else refusal = errorCode;
     }
-    if (refusal === ErrorCode.NONE) this.#commits += 1;
+    if (refusal === ErrorCode.NONE) this.acknowledged += 1;
     else this.refused(refusal);
   }
 
@@ -128,7 +124,7 @@ export class ClassicMember extends GroupMember {
   override async join(): Promise<void> {
     // An eager member gives up its partitions before it joins.
     this.positions.clear();
-    const joined = await this.client.callCoordinator(joinCall(this.memberId, []));
+    const joined = await this.client.callCoordinator(joinCall(this.memberId));
     if (joined.errorCode === ErrorCode.MEMBER_ID_REQUIRED) this.memberId = joined.memberId;
     else if (joined.errorCode === ErrorCode.NONE) await this.#sync(joined);
     else this.refused(joined.errorCode);
@@ -203,5 +199,3 @@ export class AssignedMember extends GroupMember {
       await this.client.callCoordinator(consumerHeartbeatCall({ memberId, generation: -1 }, this.#topicId, undefined));
   }
 }
-
-const nameOf = (code: number): string => describeError(code as ErrorCode).name;

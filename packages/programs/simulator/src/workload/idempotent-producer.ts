@@ -9,7 +9,7 @@ import { indexOf, topicOf } from '../history/history.ts';
 import type { PartitionKey, SendOperation } from '../history/operations.ts';
 import { batchesInFlightMax } from '../limits.ts';
 import { BaseActor } from './actor.ts';
-import { initProducerIdCall, produceCall } from './kafka-calls.ts';
+import { errorName, initProducerIdCall, produceCall } from './kafka-calls.ts';
 import { CallFailed } from './kafka-client.ts';
 import { buildBatch, codecs, paddingMax } from './values.ts';
 
@@ -27,7 +27,6 @@ interface Outstanding {
   readonly batch: Uint8Array;
   /** Numbers the batches of its partition from 0. */
   readonly index: number;
-  attempts: number;
 }
 
 /** The result of one attempt. `code` is undefined if there was no response. */
@@ -38,11 +37,7 @@ export class IdempotentProducer extends BaseActor {
   #identityCount = 0;
   #outstanding: Outstanding[] = [];
   #serial = 0;
-  #acknowledged = 0;
-
-  override get acknowledged(): number {
-    return this.#acknowledged;
-  }
+  override acknowledged = 0;
 
   override async step(): Promise<void> {
     if (this.isWorking() && this.random.chance(0.01)) this.#abandonIdentity('has had enough');
@@ -54,8 +49,7 @@ export class IdempotentProducer extends BaseActor {
 
   async #initialise(): Promise<Identity> {
     const { producerId, producerEpoch, errorCode } = await this.client.call(initProducerIdCall());
-    if (errorCode !== ErrorCode.NONE)
-      throw new CallFailed(`no producer id: ${describeError(errorCode as ErrorCode).name}`, true);
+    if (errorCode !== ErrorCode.NONE) throw new CallFailed(`no producer id: ${errorName(errorCode)}`);
     this.#identityCount += 1;
     this.note(`has producer id ${producerId}:${producerEpoch}`);
     this.context.history.grants.push({ producer: this.name, producerId, producerEpoch });
@@ -75,7 +69,7 @@ export class IdempotentProducer extends BaseActor {
       const oldest = this.#outstanding.find(({ operation }) => operation.key === key);
       if (oldest !== undefined && index - oldest.index >= batchesInFlightMax) return;
       identity.batchCounts.set(key, index + 1);
-      this.#outstanding.push({ ...this.#newBatch(identity, key), index, attempts: 0 });
+      this.#outstanding.push({ ...this.#newBatch(identity, key), index });
     }
   }
 
@@ -138,7 +132,7 @@ export class IdempotentProducer extends BaseActor {
     if (code === ErrorCode.NONE) {
       operation.outcome = 'ok';
       operation.baseOffset = baseOffset;
-      this.#acknowledged += 1;
+      this.acknowledged += 1;
       this.note(`ok ${value}+${operation.values.length} at ${operation.key}@${baseOffset}`);
       return 'done';
     }
@@ -157,7 +151,6 @@ export class IdempotentProducer extends BaseActor {
 
   async #attempt(batch: Outstanding): Promise<Attempt> {
     const { key } = batch.operation;
-    batch.attempts += 1;
     // The log writes offsets into the buffers that it gets, so each attempt needs its own copy.
     const records = batch.batch.slice();
     const leader = this.client.leaderOf(key);

@@ -1,44 +1,10 @@
 /** The Kafka requests of the workload. */
-import type { TopicId } from '@ottla/base';
-import {
-  ApiKey,
-  type CreateTopicsRequestInput,
-  type CreateTopicsResponse,
-  type DeleteRecordsResponse,
-  type DeleteTopicsResponse,
-  decodeCreateTopicsResponse,
-  decodeDeleteRecordsResponse,
-  decodeDeleteTopicsResponse,
-  decodeFetchResponse,
-  decodeIncrementalAlterConfigsResponse,
-  decodeInitProducerIdResponse,
-  decodeListOffsetsResponse,
-  decodeMetadataResponse,
-  decodeProduceResponse,
-  encodeCreateTopicsRequest,
-  encodeDeleteRecordsRequest,
-  encodeDeleteTopicsRequest,
-  encodeFetchRequest,
-  encodeIncrementalAlterConfigsRequest,
-  encodeInitProducerIdRequest,
-  encodeListOffsetsRequest,
-  encodeMetadataRequest,
-  encodeProduceRequest,
-  type FetchRequestInput,
-  type FetchResponse,
-  type IncrementalAlterConfigsResponse,
-  type InitProducerIdResponse,
-  type ListOffsetsResponse,
-  type MetadataResponse,
-  type ProduceRequestInput,
-  type ProduceResponse,
-} from '@ottla/kafka-protocol';
-import type { Call } from './kafka-client.ts';
 
-const produceVersion = 9;
-/** From this version on, requests contain topic ids. */
-const produceToIdVersion = 13;
-const adminTimeoutMs = 2000;
+import { describeError, type ErrorCode, type TopicId } from '@ottla/base';
+import * as kafka from '@ottla/kafka-protocol';
+import { type Call, callOf } from './kafka-client.ts';
+
+const timeoutMs = 2000;
 
 /** One batch for one partition. */
 export interface ProduceInput {
@@ -48,170 +14,99 @@ export interface ProduceInput {
   readonly records: Uint8Array;
 }
 
-/** Produce. */
-export function produceCall(input: ProduceInput): Call<ProduceResponse> {
-  const request: ProduceRequestInput = {
-    acks: input.acks,
-    timeoutMs: adminTimeoutMs,
-    topicData: [{ name: input.topic, partitionData: [{ index: input.partition, records: input.records }] }],
-  };
-  return {
-    key: ApiKey.Produce,
-    version: produceVersion,
-    write: (writer) => {
-      encodeProduceRequest(writer, request, produceVersion);
-    },
-    read: (body) => decodeProduceResponse(body, produceVersion),
-  };
+export function produceCall({ topic, partition, acks, records }: ProduceInput): Call<kafka.ProduceResponse> {
+  const topicData = [{ name: topic, partitionData: [{ index: partition, records }] }];
+  return callOf(kafka.produceApi, 9, { acks, timeoutMs, topicData });
 }
 
-/** Produce with acks=all to partition 0 of the topic with this id. */
-export function produceToIdCall(topicId: TopicId, records: Uint8Array): Call<ProduceResponse> {
-  const request: ProduceRequestInput = {
-    acks: -1,
-    timeoutMs: adminTimeoutMs,
-    topicData: [{ topicId, partitionData: [{ index: 0, records }] }],
-  };
-  return {
-    key: ApiKey.Produce,
-    version: produceToIdVersion,
-    write: (writer) => {
-      encodeProduceRequest(writer, request, produceToIdVersion);
-    },
-    read: (body) => decodeProduceResponse(body, produceToIdVersion),
-  };
+/** Produce with acks=all to partition 0 of the topic with this id. From version 13 on, requests contain topic ids. */
+export function produceToIdCall(topicId: TopicId, records: Uint8Array): Call<kafka.ProduceResponse> {
+  const topicData = [{ topicId, partitionData: [{ index: 0, records }] }];
+  return callOf(kafka.produceApi, 13, { acks: -1, timeoutMs, topicData });
 }
 
 /** Fetch in any version from 4 on. */
-export function fetchCall(request: FetchRequestInput, version: number): Call<FetchResponse> {
-  return {
-    key: ApiKey.Fetch,
-    version,
-    write: (writer) => {
-      encodeFetchRequest(writer, request, version);
-    },
-    read: (body) => decodeFetchResponse(body, version),
-  };
+export function fetchCall(request: kafka.FetchRequestInput, version: number): Call<kafka.FetchResponse> {
+  return callOf(kafka.fetchApi, version, request);
 }
 
 /** The first offset of a partition. */
-export function firstOffsetCall(topic: string, partition: number): Call<ListOffsetsResponse> {
+export function firstOffsetCall(name: string, partitionIndex: number): Call<kafka.ListOffsetsResponse> {
   const earliest = -2;
-  const request = {
-    replicaId: -1,
-    isolationLevel: 0,
-    topics: [{ name: topic, partitions: [{ partitionIndex: partition, timestamp: earliest }] }],
-  };
-  return {
-    key: ApiKey.ListOffsets,
-    version: 7,
-    write: (writer) => {
-      encodeListOffsetsRequest(writer, request, 7);
-    },
-    read: (body) => decodeListOffsetsResponse(body, 7),
-  };
+  const topics = [{ name, partitions: [{ partitionIndex, timestamp: earliest }] }];
+  return callOf(kafka.listOffsetsApi, 7, { replicaId: -1, isolationLevel: 0, topics });
 }
 
 /** Metadata of these topics, or of all. */
-export function metadataCall(topics: readonly string[] | null, autoCreate: boolean): Call<MetadataResponse> {
-  const request = { topics: topics?.map((name) => ({ name })) ?? null, allowAutoTopicCreation: autoCreate };
-  return {
-    key: ApiKey.Metadata,
-    version: 12,
-    write: (writer) => {
-      encodeMetadataRequest(writer, request, 12);
-    },
-    read: (body) => decodeMetadataResponse(body, 12),
-  };
+export function metadataCall(names: readonly string[] | null, autoCreate: boolean): Call<kafka.MetadataResponse> {
+  const topics = names?.map((name) => ({ name })) ?? null;
+  return callOf(kafka.metadataApi, 12, { topics, allowAutoTopicCreation: autoCreate });
+}
+
+/** The first request for a group creates the topic with the committed offsets. */
+export function coordinatorCall(kind: 'group' | 'transaction', key: string): Call<kafka.FindCoordinatorResponse> {
+  return callOf(kafka.findCoordinatorApi, 2, { key, keyType: kind === 'group' ? 0 : 1 });
 }
 
 /** A new producer id. */
-export function initProducerIdCall(): Call<InitProducerIdResponse> {
-  return {
-    key: ApiKey.InitProducerId,
-    version: 4,
-    write: (writer) => {
-      encodeInitProducerIdRequest(writer, { transactionalId: null, transactionTimeoutMs: 0 }, 4);
-    },
-    read: (body) => decodeInitProducerIdResponse(body, 4),
-  };
+export function initProducerIdCall(): Call<kafka.InitProducerIdResponse> {
+  return callOf(kafka.initProducerIdApi, 4, { transactionalId: null, transactionTimeoutMs: 0 });
 }
 
 /** Creates one topic. */
 export function createTopicCall(
   name: string,
   numPartitions: number,
-  configs: ReadonlyMap<string, string>,
-  replicationFactor = 1,
-): Call<CreateTopicsResponse> {
-  const request: CreateTopicsRequestInput = {
-    topics: [
-      {
-        name,
-        numPartitions,
-        replicationFactor,
-        assignments: [],
-        configs: [...configs].map(([config, value]) => ({ name: config, value })),
-      },
-    ],
-    timeoutMs: adminTimeoutMs,
-  };
-  return {
-    key: ApiKey.CreateTopics,
-    version: 7,
-    write: (writer) => {
-      encodeCreateTopicsRequest(writer, request, 7);
-    },
-    read: (body) => decodeCreateTopicsResponse(body, 7),
-  };
+  values: ReadonlyMap<string, string>,
+  replicationFactor: number,
+): Call<kafka.CreateTopicsResponse> {
+  const configs = [...values].map(([config, value]) => ({ name: config, value }));
+  const topics = [{ name, numPartitions, replicationFactor, assignments: [], configs }];
+  return callOf(kafka.createTopicsApi, 7, { topics, timeoutMs });
 }
 
 /** Deletes a topic by name. */
-export function deleteTopicCall(name: string): Call<DeleteTopicsResponse> {
-  return {
-    key: ApiKey.DeleteTopics,
-    version: 5,
-    write: (writer) => {
-      encodeDeleteTopicsRequest(writer, { topicNames: [name], timeoutMs: adminTimeoutMs }, 5);
-    },
-    read: (body) => decodeDeleteTopicsResponse(body, 5),
-  };
+export function deleteTopicCall(name: string): Call<kafka.DeleteTopicsResponse> {
+  return callOf(kafka.deleteTopicsApi, 5, { topicNames: [name], timeoutMs });
 }
 
 /** Raises the log start offset of a partition. */
-export function deleteRecordsCall(topic: string, partition: number, offset: number): Call<DeleteRecordsResponse> {
-  const request = {
-    topics: [{ name: topic, partitions: [{ partitionIndex: partition, offset }] }],
-    timeoutMs: adminTimeoutMs,
-  };
-  return {
-    key: ApiKey.DeleteRecords,
-    version: 2,
-    write: (writer) => {
-      encodeDeleteRecordsRequest(writer, request, 2);
-    },
-    read: (body) => decodeDeleteRecordsResponse(body, 2),
-  };
+export function deleteRecordsCall(name: string, partition: number, offset: number): Call<kafka.DeleteRecordsResponse> {
+  const topics = [{ name, partitions: [{ partitionIndex: partition, offset }] }];
+  return callOf(kafka.deleteRecordsApi, 2, { topics, timeoutMs });
 }
 
 /** Sets one config of a topic. */
-export function setConfigCall(topic: string, name: string, value: string): Call<IncrementalAlterConfigsResponse> {
-  const configs = [{ name, configOperation: 0, value }];
-  const request = { resources: [{ resourceType: 2, resourceName: topic, configs }], validateOnly: false };
-  return {
-    key: ApiKey.IncrementalAlterConfigs,
-    version: 1,
-    write: (writer) => {
-      encodeIncrementalAlterConfigsRequest(writer, request, 1);
-    },
-    read: (body) => decodeIncrementalAlterConfigsResponse(body, 1),
-  };
+export function setConfigCall(topic: string, name: string, value: string): Call<kafka.IncrementalAlterConfigsResponse> {
+  const resources = [{ resourceType: 2, resourceName: topic, configs: [{ name, configOperation: 0, value }] }];
+  return callOf(kafka.incrementalAlterConfigsApi, 1, { resources, validateOnly: false });
+}
+
+/** Elects the preferred leader of one partition. */
+export function electPreferredCall(topic: string, partition: number): Call<kafka.ElectLeadersResponse> {
+  const topicPartitions = [{ topic, partitions: [partition] }];
+  return callOf(kafka.electLeadersApi, 2, { electionType: 0, topicPartitions, timeoutMs });
+}
+
+/** Moves a partition to these brokers, in order of preference. Null cancels the reassignment. */
+export function reassignCall(
+  name: string,
+  partitionIndex: number,
+  replicas: readonly number[] | null,
+): Call<kafka.AlterPartitionReassignmentsResponse> {
+  const topics = [{ name, partitions: [{ partitionIndex, replicas }] }];
+  return callOf(kafka.alterPartitionReassignmentsApi, 1, { timeoutMs, topics, allowReplicationFactorChange: true });
 }
 
 /** The topic ids in a response, by name. */
-export function topicIdsOf(metadata: MetadataResponse): ReadonlyMap<string, TopicId> {
+export function topicIdsOf(metadata: kafka.MetadataResponse): ReadonlyMap<string, TopicId> {
   const ids = new Map<string, TopicId>();
   for (const { name, topicId, errorCode } of metadata.topics)
     if (name !== null && errorCode === 0) ids.set(name, topicId);
   return ids;
+}
+
+/** The name of an error code in a response. */
+export function errorName(code: number): string {
+  return describeError(code as ErrorCode).name;
 }

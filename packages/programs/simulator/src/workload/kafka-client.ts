@@ -1,21 +1,21 @@
 /**
  * A minimal Kafka client: one connection, pipelined requests, responses by correlation id. It knows only the protocol.
- * A request that was written but got no response has an unknown outcome, and the error says so.
+ * A request that was written but got no response has an unknown outcome.
  */
+
 import { type ByteConnection, type ByteNetwork, type ConnectionHandler, messageOf, type Timers } from '@ottla/base';
-import { FrameSplitter, openResponse, type Reader, startRequest, type Writer } from '@ottla/kafka-protocol';
+import {
+  type ApiDescriptor,
+  FrameSplitter,
+  openResponse,
+  type Reader,
+  startRequest,
+  type Writer,
+} from '@ottla/kafka-protocol';
 import { connectWithinMs, responseWithinMs } from '../limits.ts';
 
 /** A call without a response. */
-export class CallFailed extends Error {
-  /** The request may have reached the broker. */
-  readonly wasSent: boolean;
-
-  constructor(message: string, wasSent: boolean) {
-    super(message);
-    this.wasSent = wasSent;
-  }
-}
+export class CallFailed extends Error {}
 
 /** A request with its API key and version. */
 export interface Call<Result> {
@@ -23,6 +23,20 @@ export interface Call<Result> {
   readonly version: number;
   readonly write: (writer: Writer) => void;
   readonly read: (body: Reader) => Result;
+}
+
+/** A request in one version of its API. */
+export function callOf<Request, Result>(
+  api: ApiDescriptor<unknown, Request, Result, never>,
+  version: number,
+  request: NoInfer<Request>,
+): Call<Result> {
+  return {
+    key: api.key,
+    version,
+    write: (writer) => api.encodeRequest(writer, request, version),
+    read: (body) => api.decodeResponse(body, version),
+  };
 }
 
 interface Pending {
@@ -58,7 +72,7 @@ export class KafkaClient {
 
   /** Connects if there is no connection. */
   async connect(): Promise<void> {
-    if (this.#isClosed) throw new CallFailed('the client was closed', false);
+    if (this.#isClosed) throw new CallFailed('the client was closed');
     this.#connection ??= this.#dial();
     await this.#connection;
   }
@@ -67,11 +81,11 @@ export class KafkaClient {
   async call<Result>(call: Call<Result>): Promise<Result> {
     await this.connect();
     const connection = this.#open;
-    if (connection === undefined) throw new CallFailed('the connection is closed', false);
+    if (connection === undefined) throw new CallFailed('the connection is closed');
     return new Promise((resolve, reject) => {
       const correlationId = this.#send(connection, call);
       const timer = this.#options.timers.after(responseWithinMs, () => {
-        this.#drop(new CallFailed(`no answer in ${responseWithinMs} ms`, true));
+        this.#drop(new CallFailed(`no answer in ${responseWithinMs} ms`));
       });
       this.#pending.set(correlationId, {
         key: call.key,
@@ -94,26 +108,17 @@ export class KafkaClient {
     if (this.#open !== undefined) this.#send(this.#open, call);
   }
 
-  /** Closes the connection. Calls in flight fail with an unknown outcome. */
-  reset(): void {
-    this.#drop(new CallFailed('the client dropped the connection', true));
-  }
-
+  /** Closes the connection for good. Calls in flight fail with an unknown outcome. */
   close(): void {
     this.#isClosed = true;
-    this.reset();
+    this.#drop(new CallFailed('the client dropped the connection'));
   }
 
   #send(connection: ByteConnection, call: Call<unknown>): number {
     const correlationId = this.#correlation;
     this.#correlation += 1;
     const { clientId } = this.#options;
-    const writer = startRequest({
-      requestApiKey: call.key,
-      requestApiVersion: call.version,
-      correlationId,
-      clientId,
-    });
+    const writer = startRequest({ requestApiKey: call.key, requestApiVersion: call.version, correlationId, clientId });
     call.write(writer);
     connection.write(writer.finishFrame());
     return correlationId;
@@ -130,7 +135,7 @@ export class KafkaClient {
     } catch (error) {
       this.#connection = undefined;
       this.#options.onDropped?.();
-      throw new CallFailed(messageOf(error), false);
+      throw new CallFailed(messageOf(error));
     }
   }
 
@@ -141,10 +146,10 @@ export class KafkaClient {
       },
       drained: () => undefined,
       ended: () => {
-        if (this.#open === connection) this.#drop(new CallFailed('the broker ended the connection', true));
+        if (this.#open === connection) this.#drop(new CallFailed('the broker ended the connection'));
       },
       closed: () => {
-        if (this.#open === connection) this.#drop(new CallFailed('the connection broke', true));
+        if (this.#open === connection) this.#drop(new CallFailed('the connection broke'));
       },
     };
   }
@@ -155,7 +160,7 @@ export class KafkaClient {
     const pending = this.#pending.get(correlationId);
     if (pending === undefined) return;
     if (first !== correlationId) {
-      this.#drop(new CallFailed(`answer ${correlationId} came before ${String(first)}`, true));
+      this.#drop(new CallFailed(`answer ${correlationId} came before ${String(first)}`));
       return;
     }
     this.#pending.delete(correlationId);

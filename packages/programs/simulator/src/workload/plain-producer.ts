@@ -15,11 +15,7 @@ const attemptsMax = 4;
 
 export class PlainProducer extends BaseActor {
   #serial = 0;
-  #acknowledged = 0;
-
-  override get acknowledged(): number {
-    return this.#acknowledged;
-  }
+  override acknowledged = 0;
 
   override async step(): Promise<void> {
     const { catalog, history, swarm } = this.context;
@@ -69,7 +65,7 @@ export class PlainProducer extends BaseActor {
     }
     operation.outcome = 'ok';
     operation.baseOffset = baseOffset;
-    if (operation.acks === 'all') this.#acknowledged += 1;
+    if (operation.acks === 'all') this.acknowledged += 1;
     this.note(`ok (${operation.acks}) ${value}+${operation.values.length} at ${operation.key}@${baseOffset}`);
     return true;
   }

@@ -4,7 +4,7 @@ import type { FetchRequestInput, FetchResponsePartitionData } from '@ottla/kafka
 import { indexOf, partitionKey, topicOf } from '../history/history.ts';
 import type { PartitionKey } from '../history/operations.ts';
 import type { ClusterClient } from './cluster-client.ts';
-import { fetchCall, firstOffsetCall, metadataCall, topicIdsOf } from './kafka-calls.ts';
+import { errorName, fetchCall, firstOffsetCall, metadataCall, topicIdsOf } from './kafka-calls.ts';
 import type { KafkaClient } from './kafka-client.ts';
 import type { Context } from './surroundings.ts';
 import { openBatches } from './values.ts';
@@ -69,11 +69,6 @@ export class Reader {
     for (const [key, position] of positions) if (this.#topicIds.has(topicOf(key))) this.#positions.set(key, position);
   }
 
-  /** Removes a partition, for example after its topic was deleted. */
-  drop(key: PartitionKey): void {
-    this.#positions.delete(key);
-  }
-
   /** Fetches from all partitions. Returns the number of records. */
   async poll(form: FetchForm): Promise<number> {
     if (this.#positions.size === 0) return 0;
@@ -94,7 +89,7 @@ export class Reader {
     const { responses, errorCode } = await leader.call(
       fetchCall(requestOf(requested, this.#topicIds, form), form.version),
     );
-    if (errorCode !== ErrorCode.NONE) this.#note(`fetch: ${describeError(errorCode as ErrorCode).name}`);
+    if (errorCode !== ErrorCode.NONE) this.#note(`fetch: ${errorName(errorCode)}`);
     const names = new Map([...this.#topicIds].map(([name, id]) => [id, name]));
     let records = 0;
     for (const { topic, topicId, partitions } of responses) {
@@ -145,7 +140,7 @@ export class Reader {
     this.#options.client.forget(key);
     this.#note(`${key}@${position}: ${name}, hw ${data.highWatermark}, start ${data.logStartOffset}`);
     if (data.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || data.errorCode === ErrorCode.UNKNOWN_TOPIC_ID) {
-      if (!this.#options.context.history.isAlive(key)) this.drop(key);
+      if (!this.#options.context.history.isAlive(key)) this.#positions.delete(key);
       return;
     }
     if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) this.#outOfRange.push(key);
@@ -171,7 +166,7 @@ export class Reader {
       error: `OFFSET_OUT_OF_RANGE, and the first offset is ${result.offset}`,
       value: `offset ${position}`,
     });
-    this.drop(key);
+    this.#positions.delete(key);
   }
 
   #note(what: string): void {

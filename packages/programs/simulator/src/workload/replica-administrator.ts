@@ -1,10 +1,8 @@
 /** Moves replicas to other brokers, cancels that, and moves leaders without any fault. */
-import { describeError, ErrorCode } from '@ottla/base';
 import { indexOf, topicOf } from '../history/history.ts';
 import type { PartitionKey } from '../history/operations.ts';
 import { BaseActor } from './actor.ts';
-import { metadataCall } from './kafka-calls.ts';
-import { electPreferredCall, reassignCall } from './replica-calls.ts';
+import { electPreferredCall, metadataCall, reassignCall } from './kafka-calls.ts';
 import { minInsyncReplicas } from './topic-configs.ts';
 
 export class ReplicaAdministrator extends BaseActor {
@@ -42,12 +40,12 @@ export class ReplicaAdministrator extends BaseActor {
     this.context.history.leadersChange = true;
     const { responses } = await this.client.call(reassignCall(topicOf(key), indexOf(key), replicas));
     const code = responses[0]?.partitions[0]?.errorCode;
-    this.#note(replicas === null ? 'cancelled' : 'reassigned', `${key} ${replicas?.join(' ') ?? ''}`, code);
+    this.noteResponse(replicas === null ? 'cancelled' : 'reassigned', `${key} ${replicas?.join(' ') ?? ''}`, code);
   }
 
   async #elect(key: PartitionKey): Promise<void> {
     const { replicaElectionResults } = await this.client.call(electPreferredCall(topicOf(key), indexOf(key)));
-    this.#note('preferred leader elected', key, replicaElectionResults[0]?.partitionResult[0]?.errorCode);
+    this.noteResponse('preferred leader elected', key, replicaElectionResults[0]?.partitionResult[0]?.errorCode);
   }
 
   /** Moves the partition to at least as many brokers as acknowledgements need. */
@@ -62,10 +60,5 @@ export class ReplicaAdministrator extends BaseActor {
 
   #mayHaveReplicas(id: number): boolean {
     return this.context.brokers.isLeaving?.(id) !== true;
-  }
-
-  #note(what: string, where: string, code: number | undefined): void {
-    if (code === ErrorCode.NONE) this.context.history.tally.add(what);
-    this.note(`${what} ${where}: ${code === undefined ? 'no answer' : describeError(code as ErrorCode).name}`);
   }
 }

@@ -2,12 +2,10 @@
 
 import { Consumer, type ConsumerRecord, serdes, type TopicPartition } from '@ottla/consumer';
 import { indexOf, partitionKey, topicOf } from '../history/history.ts';
-import type { PartitionKey, PolledRecord } from '../history/operations.ts';
-import { clientLogger } from '../world/client-logger.ts';
+import type { PartitionKey } from '../history/operations.ts';
 import { BaseActor } from './actor.ts';
-import { isFinished, runForAWhile } from './sdk-handlers.ts';
+import { isFinished, recordPoll, runForAWhile } from './sdk-handlers.ts';
 import type { Context } from './surroundings.ts';
-import { textValue } from './values.ts';
 
 export class SdkConsumer extends BaseActor {
   readonly #consumer: Consumer<string | null, string | null>;
@@ -18,26 +16,16 @@ export class SdkConsumer extends BaseActor {
 
   constructor(name: string, context: Context) {
     super(name, context);
-    const { clock, timers, tools } = context;
-    const rpc = context.rpcOf(name);
     this.#consumer = new Consumer<string | null, string | null>({
-      bootstrapServers: context.brokers.bootstrapServers,
-      clientId: name,
-      platform: { clock, timers, rpc, randomness: this.random.stream('sdk'), ...tools, logger: clientLogger },
+      ...this.sdkOptions(),
       keyDeserializer: serdes.string,
       valueDeserializer: serdes.string,
       autoOffsetReset: 'earliest',
       isolationLevel: 'read_uncommitted',
-      requestTimeoutMs: 2000,
       fetchMaxWaitMs: this.random.pick([50, 300]),
       maxPartitionFetchBytes: this.random.pick([2000, 1_000_000]),
       maxPollRecords: this.random.pick([10, 500]),
     });
-  }
-
-  override kill(): void {
-    super.kill();
-    void this.#consumer.close();
   }
 
   override async step(): Promise<void> {
@@ -49,9 +37,8 @@ export class SdkConsumer extends BaseActor {
     for (const [key, found] of byPartition) this.#recordPoll(key, found);
   }
 
-  override async run(): Promise<void> {
-    await super.run();
-    await this.#consumer.close();
+  override closeSdk(): Promise<void> {
+    return this.#consumer.close();
   }
 
   /** The handlers sometimes pause their partition, fail, or seek back. The records that they finish must still have no gap. */
@@ -80,33 +67,12 @@ export class SdkConsumer extends BaseActor {
     this.note(`assigned ${keys.join(' ')}`);
   }
 
-  #recordPoll(key: PartitionKey, found: readonly ConsumerRecord<string | null, string | null>[]): void {
-    const records: PolledRecord[] = found.map(({ offset, key: name, value }) => ({
-      offset,
-      value: textValue(name ?? '', value ?? ''),
-    }));
+  #recordPoll(key: PartitionKey, records: readonly ConsumerRecord<string | null, string | null>[]): void {
     const first = records[0]?.offset ?? 0;
-    const last = records.at(-1)?.offset ?? first;
-    const position = this.#positions.get(key) ?? first;
-    this.context.history.poll({
-      consumer: this.name,
-      assignment: this.#assignment,
-      key,
-      // After a deletion of records, a reset skips to a later offset. The skipped records are below the log start then.
-      position: this.#isDeleted(key, first) ? first : position,
-      records,
-      // `poll` does not return the bounds of the log. These values turn their checks off.
-      logStart: -1,
-      highWatermark: Number.MAX_SAFE_INTEGER,
-      finalRead: 0,
-    });
-    this.#positions.set(key, last + 1);
-    this.note(`${key}: ${records.length} from ${first}`);
-  }
-
-  /** Whether the log start is at or after this offset. */
-  #isDeleted(key: PartitionKey, offset: number): boolean {
-    return this.context.logStartOf(key) >= offset;
+    // After a deletion of records, a reset skips to a later offset. The skipped records are below the log start then.
+    const position = this.context.logStartOf(key) >= first ? first : (this.#positions.get(key) ?? first);
+    recordPoll(this, { assignment: this.#assignment, key, position }, records);
+    this.#positions.set(key, (records.at(-1)?.offset ?? first) + 1);
   }
 }
 

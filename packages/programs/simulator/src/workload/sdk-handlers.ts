@@ -1,6 +1,14 @@
 /** `run` of the SDK's consumer, with handlers that behave like those of real programs. */
-import { type Consumer, type PartitionPosition, type RunOptions, WakeupError } from '@ottla/consumer';
+import {
+  type Consumer,
+  type ConsumerRecord,
+  type PartitionPosition,
+  type RunOptions,
+  WakeupError,
+} from '@ottla/consumer';
+import type { PollOperation } from '../history/operations.ts';
 import type { BaseActor } from './actor.ts';
+import { textValue } from './values.ts';
 
 type Text = string | null;
 
@@ -36,4 +44,17 @@ export async function isFinished(
   if (!random.chance(0.02)) return true;
   consumer.seek(first, first.offset);
   return false;
+}
+
+/** Adds the records that the SDK has returned to the history. */
+export function recordPoll(
+  actor: BaseActor,
+  poll: Pick<PollOperation, 'assignment' | 'key' | 'position' | 'group'>,
+  found: readonly ConsumerRecord<Text, Text>[],
+): void {
+  const records = found.map(({ offset, key, value }) => ({ offset, value: textValue(key ?? '', value ?? '') }));
+  // `poll` does not return the bounds of the log. These values turn their checks off.
+  const bounds = { logStart: -1, highWatermark: Number.MAX_SAFE_INTEGER };
+  actor.context.history.poll({ ...poll, ...bounds, consumer: actor.name, records, finalRead: 0 });
+  actor.note(`${poll.key}: ${records.length} from ${records[0]?.offset ?? 0}`);
 }

@@ -6,7 +6,6 @@
 import { OttlaClientError, Producer } from '@ottla/producer';
 import { indexOf, topicOf } from '../history/history.ts';
 import type { PartitionKey, SendOperation } from '../history/operations.ts';
-import { clientLogger } from '../world/client-logger.ts';
 import { BaseActor } from './actor.ts';
 import type { Context } from './surroundings.ts';
 import { padded, paddingMax } from './values.ts';
@@ -17,33 +16,19 @@ const unsettledMax = 200;
 export class SdkProducer extends BaseActor {
   readonly #producer: Producer<string, string>;
   #serial = 0;
-  #acknowledged = 0;
+  override acknowledged = 0;
   #unsettled = 0;
 
   constructor(name: string, context: Context) {
     super(name, context);
-    const { clock, timers, tools, swarm } = context;
-    const rpc = context.rpcOf(name);
     this.#producer = new Producer<string, string>({
-      bootstrapServers: context.brokers.bootstrapServers,
-      clientId: name,
-      platform: { clock, timers, rpc, randomness: this.random.stream('sdk'), ...tools, logger: clientLogger },
-      compressionType: swarm.compressed ? this.random.pick(codecNames) : 'none',
+      ...this.sdkOptions(),
+      compressionType: context.swarm.compressed ? this.random.pick(codecNames) : 'none',
       lingerMs: this.random.pick([0, 5, 40]),
       batchSize: this.random.pick([500, 12_000]),
       deliveryTimeoutMs: this.random.pick([3000, 60_000]),
-      requestTimeoutMs: 2000,
       allowAutoTopicCreation: false,
     });
-  }
-
-  override get acknowledged(): number {
-    return this.#acknowledged;
-  }
-
-  override kill(): void {
-    super.kill();
-    void this.#producer.close(0);
   }
 
   override async step(): Promise<void> {
@@ -54,9 +39,8 @@ export class SdkProducer extends BaseActor {
     await this.#producer.ready();
   }
 
-  override async run(): Promise<void> {
-    await super.run();
-    await this.#producer.close(0);
+  override closeSdk(): Promise<void> {
+    return this.#producer.close(0);
   }
 
   #send(key: PartitionKey): void {
@@ -66,12 +50,8 @@ export class SdkProducer extends BaseActor {
     const content = padded(value, this.random.below(paddingMax(1, swarm.valueBytesMax)));
     this.#unsettled += 1;
     this.#producer.send({ topic: topicOf(key), partition: indexOf(key), key: value, value: content }).then(
-      ({ offset }) => {
-        this.#settled(operation, offset);
-      },
-      (error: unknown) => {
-        this.#failed(operation, error);
-      },
+      ({ offset }) => this.#settled(operation, offset),
+      (error: unknown) => this.#failed(operation, error),
     );
   }
 
@@ -80,7 +60,7 @@ export class SdkProducer extends BaseActor {
     if (this.isKilled) return;
     operation.outcome = 'ok';
     operation.baseOffset = offset;
-    this.#acknowledged += 1;
+    this.acknowledged += 1;
     this.note(`ok ${String(operation.values[0])} at ${operation.key}@${offset}`);
   }
 

@@ -1,10 +1,12 @@
 /** The objects that all clients of the workload use. */
 import type { Clock, RpcNetwork, Timers } from '@ottla/base';
+import type { QueueOptions } from '@ottla/queue';
 import type { SeededRandomness, VirtualNetwork } from '@ottla/testing';
 import type { History } from '../history/history.ts';
 import type { PartitionKey } from '../history/operations.ts';
 import type { Timeline } from '../trace/timeline.ts';
-import type { Swarm } from '../world/swarm.ts';
+import { clientLogger } from '../world/client-logger.ts';
+import type { BasicSwarm } from '../world/swarm.ts';
 import type { Catalog } from './catalog.ts';
 import type { BatchTools } from './values.ts';
 
@@ -22,26 +24,6 @@ export interface WorkloadSwarm extends BasicSwarm {
   /** The probability with which a group member pauses for longer than its session, at each step. */
   readonly memberPauses?: number;
 }
-
-type BasicSwarm = Pick<
-  Swarm,
-  | 'partitions'
-  | 'topics'
-  | 'idempotentProducers'
-  | 'plainProducers'
-  | 'plainAcks'
-  | 'consumers'
-  | 'sdkProducers'
-  | 'sdkConsumers'
-  | 'administrators'
-  | 'batchRecordsMax'
-  | 'valueBytesMax'
-  | 'compressed'
-  | 'thinkMs'
-  | 'compacts'
-  | 'classicMembers'
-  | 'assignedMembers'
->;
 
 /** The brokers that the clients use. */
 export interface Brokers {
@@ -73,4 +55,14 @@ export interface Context {
   phase(): Phase;
   /** The current log start of a partition, from the node itself; -1 if the node is down. */
   logStartOf(key: PartitionKey): number;
+}
+
+export type SdkOptions = Pick<QueueOptions, 'clientId' | 'requestTimeoutMs'> &
+  Required<Pick<QueueOptions, 'bootstrapServers' | 'platform'>>;
+
+/** The options of a client of the SDK on this host. */
+export function sdkOptionsOf(host: string, context: Context, randomness: SeededRandomness): SdkOptions {
+  const { clock, timers, tools, brokers } = context;
+  const platform = { clock, timers, rpc: context.rpcOf(host), randomness, ...tools, logger: clientLogger };
+  return { bootstrapServers: brokers.bootstrapServers, platform, requestTimeoutMs: 2000 };
 }

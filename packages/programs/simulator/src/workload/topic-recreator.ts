@@ -2,13 +2,14 @@
  * A client that creates a topic, writes and reads it, deletes it, and creates it again under the same name. It uses topic ids, so each
  * topic must contain its own records and no others (FAULT-135).
  */
-import { CodecId, describeError, ErrorCode, type TopicId } from '@ottla/base';
+import { CodecId, ErrorCode, type TopicId } from '@ottla/base';
 import { partitionKey } from '../history/history.ts';
 import type { TopicLife } from '../history/operations.ts';
 import { BaseActor } from './actor.ts';
 import {
   createTopicCall,
   deleteTopicCall,
+  errorName,
   fetchCall,
   metadataCall,
   produceToIdCall,
@@ -29,7 +30,7 @@ export class TopicRecreator extends BaseActor {
   readonly #seenTopicIds = new Set<TopicId>();
   #incarnation: TopicLife | undefined;
   #isFullyRead = false;
-  #completedOperations = 0;
+  override acknowledged = 0;
   #serial = 0;
 
   constructor(name: string, context: Context) {
@@ -37,10 +38,6 @@ export class TopicRecreator extends BaseActor {
     this.#topic = `again-${name}`;
     this.#key = partitionKey(this.#topic, 0);
     context.catalog.hide(this.#topic);
-  }
-
-  override get acknowledged(): number {
-    return this.#completedOperations;
   }
 
   override async step(): Promise<void> {
@@ -85,7 +82,7 @@ export class TopicRecreator extends BaseActor {
       return;
     }
     acknowledged.set(result.baseOffset, value);
-    this.#completedOperations += 1;
+    this.acknowledged += 1;
   }
 
   /** Reads on until it has the last acknowledged record. */
@@ -106,7 +103,7 @@ export class TopicRecreator extends BaseActor {
     found.push(...records.filter(({ offset }) => offset >= fetchOffset));
     const end = (found.at(-1)?.offset ?? -1) + 1;
     this.#isFullyRead = end >= result.highWatermark && [...acknowledged.keys()].every((offset) => offset < end);
-    if (this.#isFullyRead) this.#completedOperations += 1;
+    if (this.#isFullyRead) this.acknowledged += 1;
   }
 
   async #delete(life: TopicLife): Promise<void> {
@@ -128,7 +125,7 @@ export class TopicRecreator extends BaseActor {
 
   #onRefusal(code: number | undefined): void {
     this.client.forget(this.#key);
-    if (code === undefined) throw new CallFailed('the answer does not contain the topic', true);
-    this.note(describeError(code as ErrorCode).name);
+    if (code === undefined) throw new CallFailed('the answer does not contain the topic');
+    this.note(errorName(code));
   }
 }

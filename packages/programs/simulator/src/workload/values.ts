@@ -51,17 +51,13 @@ export function buildBatch(form: BatchForm, tools: BatchTools): Uint8Array {
 
 /** The values of all complete batches, with their offsets. A damaged record gets a value that says so. */
 export function openBatches(bytes: Uint8Array, tools: BatchTools): PolledRecord[] {
+  const textOf = (part: Uint8Array | null): string => decoder.decode(part ?? undefined);
   const records: PolledRecord[] = [];
   forEachBatch(bytes, (at) => {
     for (const record of readRecords(bytes, at, { compression: tools.compression }))
-      records.push({ offset: record.offset, value: valueOf(record.key, record.value) });
+      records.push({ offset: record.offset, value: textValue(textOf(record.key), textOf(record.value)) });
   });
   return records;
-}
-
-/** The value of a record. */
-export function valueOf(key: Uint8Array | undefined | null, content: Uint8Array | undefined | null): string {
-  return textValue(decoder.decode(key ?? new Uint8Array(0)), decoder.decode(content ?? new Uint8Array(0)));
 }
 
 /** The value of a record whose key and content are text. */

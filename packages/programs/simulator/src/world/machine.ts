@@ -6,6 +6,7 @@
  * A `Life` stands for one process: its promises and timers wait while it is paused, and never continue after its end.
  */
 import { BufferPool, type LogFields, type PartitionIndex, type Platform, silentMetrics } from '@ottla/base';
+import type { MetadataService } from '@ottla/metadata-service';
 import { type AssembledNode, type AssembleOptions, assembleNode, resolveNodeSettings } from '@ottla/node';
 import { adaptedToWindows, createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import type { ReplicationRules } from '@ottla/replication';
@@ -34,6 +35,7 @@ import { type NodeError, worldLogger } from './world-log.ts';
 export const nodeHost = 'node';
 export const kafkaPort = 9092;
 export const grpcPort = 9093;
+export const peerPort = 9094;
 
 export const dataDirectory = '/data';
 
@@ -130,6 +132,12 @@ export class Machine extends VirtualMachine<AssembledNode> {
     else this.kill();
   }
 
+  /** Ends the planned errors and delays of the disk, and its limit. */
+  clearDiskFaults(): void {
+    this.disk.faults.clear();
+    this.disk.capacityBytes = Number.POSITIVE_INFINITY;
+  }
+
   /** No call of a file or a store returns, until `thawDisk` or the end of the process. All other work continues. */
   freezeDisk(): void {
     note(this.#options, 'disk frozen');
@@ -188,6 +196,16 @@ export class Machine extends VirtualMachine<AssembledNode> {
       }),
     };
   }
+}
+
+/** The metadata service of the running node that has applied the most changes. */
+export function newestMetadata(members: readonly { readonly machine: Machine }[]): MetadataService | undefined {
+  let newest: MetadataService | undefined;
+  for (const { machine } of members) {
+    const metadata = machine.node?.metadata;
+    if (metadata !== undefined && metadata.position() > (newest?.position() ?? -1)) newest = metadata;
+  }
+  return newest;
 }
 
 function newDisk(options: MachineOptions, delays: SeededRandomness): DiskImage {

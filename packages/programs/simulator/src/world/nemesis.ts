@@ -2,10 +2,9 @@
  * The *nemesis* (Jepsen's word for a fault injector) of a single node. It injects the faults in the *swarm*, the configuration drawn from
  * the seed, one after another, and ends them.
  */
-import type { FileSystemErrorCode } from '@ottla/base';
-import type { SeededRandomness, VirtualNetwork, VirtualTime } from '@ottla/testing';
+import type { SeededRandomness, VirtualNetwork } from '@ottla/testing';
 import type { History } from '../history/history.ts';
-import type { Timeline } from '../trace/timeline.ts';
+import type { RunControl } from '../run-control.ts';
 import { type Machine, nodeHost } from './machine.ts';
 import type { Sampler } from './sampler.ts';
 import type { Supervisor } from './supervisor.ts';
@@ -17,9 +16,8 @@ export interface NemesisOptions {
   readonly supervisor: Supervisor;
   readonly sampler: Sampler;
   readonly network: VirtualNetwork;
-  readonly time: VirtualTime;
   readonly history: History;
-  readonly timeline: Timeline;
+  readonly control: RunControl;
   readonly randomness: SeededRandomness;
   readonly swarm: Swarm;
   /** The hosts of the running clients. */
@@ -27,7 +25,6 @@ export interface NemesisOptions {
   /** Kills one client and starts a new one. */
   readonly killClient: (name: string) => void;
   readonly isOver: () => boolean;
-  readonly pause: (delayMs: number) => Promise<void>;
 }
 
 /** Injects faults. */
@@ -42,10 +39,10 @@ export class Nemesis {
 
   /** Injects random faults until `isOver`, and restarts the node if one of them has stopped it. */
   async run(): Promise<void> {
-    const { swarm, isOver, pause, supervisor } = this.#options;
+    const { swarm, isOver, control, supervisor } = this.#options;
     if (swarm.faults.length === 0) return;
     while (!isOver()) {
-      await pause(this.#random.between(1, 2 * swarm.faultEveryMs));
+      await control.pause(this.#random.between(1, 2 * swarm.faultEveryMs));
       if (isOver()) return;
       await this.#inject(this.#random.pick(swarm.faults));
       if (!supervisor.isWell) await this.#repair();
@@ -54,19 +51,17 @@ export class Nemesis {
 
   /** Ends all faults. Stopped processes are not started. */
   heal(): void {
-    const { machine, network, timeline } = this.#options;
-    timeline.note('nemesis', 'heals everything');
+    const { network } = this.#options;
+    this.#note('heals everything');
     this.clearDisk();
     network.heal();
-    machine.stores.faults.failingBatches = 0;
   }
 
   /** Ends the faults of the disk. */
   clearDisk(): void {
-    const { disk, stores } = this.#options.machine;
-    disk.faults.clear();
-    disk.capacityBytes = Number.POSITIVE_INFINITY;
-    stores.faults.failingBatches = 0;
+    const { machine } = this.#options;
+    machine.clearDiskFaults();
+    machine.stores.faults.failingBatches = 0;
   }
 
   async #inject(kind: FaultKind): Promise<void> {
@@ -79,22 +74,22 @@ export class Nemesis {
       case 'clean-stop':
         return this.#restartCleanly();
       case 'wall-jump':
-        this.#options.time.jumpWall(this.#random.between(-3_600_000, 3_600_000));
+        this.#options.control.time.jumpWall(this.#random.between(-3_600_000, 3_600_000));
         return;
       case 'slow-disk':
         this.#slowDisk();
         return;
       case 'sync-error':
-        this.#diskError(this.#random.pick(['sync', 'syncDirectory'] as const), 'io');
+        this.#diskError(this.#random.pick(['sync', 'syncDirectory'] as const));
         return;
       case 'write-error':
-        this.#diskError('write', 'io');
+        this.#diskError('write');
         return;
       case 'read-error':
-        this.#diskError('read', 'io');
+        this.#diskError('read');
         return;
       case 'name-error':
-        this.#diskError(this.#random.pick(['open', 'rename', 'remove', 'list', 'truncate'] as const), 'io');
+        this.#diskError(this.#random.pick(['open', 'rename', 'remove', 'list', 'truncate'] as const));
         return;
       case 'no-space':
         return this.#fillDisk();
@@ -113,33 +108,31 @@ export class Nemesis {
   }
 
   async #crash(isPowerLoss: boolean): Promise<void> {
-    const { machine, sampler, history, supervisor, pause } = this.#options;
+    const { machine, sampler, history, supervisor, control } = this.#options;
     if (machine.node !== undefined) sampler.inspect(machine.node);
     history.disturbed = true;
     if (isPowerLoss && this.#random.chance(0.4)) await this.#delaySyncs();
-    if (isPowerLoss) machine.powerLoss();
-    else machine.kill();
-    await pause(this.#random.between(1, 400));
+    machine.powerLossOrKill(isPowerLoss);
+    await control.pause(this.#random.between(1, 400));
     if (this.#random.chance(0.2)) await this.#crashWhileStarting(isPowerLoss);
     await supervisor.up();
   }
 
   /** Slow syncs, so that there is much unsynced data at the power loss. */
   async #delaySyncs(): Promise<void> {
-    const { machine, pause } = this.#options;
+    const { machine, control } = this.#options;
     machine.disk.faults.add({ operation: 'sync', effect: { kind: 'slow', delayMs: 2000 }, times: 4 });
-    await pause(this.#random.between(20, 300));
+    await control.pause(this.#random.between(20, 300));
   }
 
   /** The second crash happens during the recovery from the first. */
   async #crashWhileStarting(isPowerLoss: boolean): Promise<void> {
-    const { machine, supervisor, pause } = this.#options;
+    const { machine, supervisor, control } = this.#options;
     const up = supervisor.up();
-    await pause(this.#random.between(0, 12));
+    await control.pause(this.#random.between(0, 12));
     if (machine.node === undefined) {
       this.#note('while starting');
-      if (isPowerLoss) machine.powerLoss();
-      else machine.kill();
+      machine.powerLossOrKill(isPowerLoss);
     }
     await up;
   }
@@ -158,16 +151,13 @@ export class Nemesis {
     disk.faults.add({ operation, effect: { kind: 'slow', delayMs }, times: this.#random.between(1, 3) });
   }
 
-  #diskError(
-    operation: 'sync' | 'syncDirectory' | 'write' | 'read' | 'open' | 'rename' | 'remove' | 'list' | 'truncate',
-    code: FileSystemErrorCode,
-  ): void {
+  #diskError(operation: Parameters<Machine['disk']['faults']['add']>[0]['operation']): void {
     const { machine, history } = this.#options;
     history.disturbed = true;
     const writtenBytes = operation === 'write' ? this.#random.below(300) : 0;
     machine.disk.faults.add({
       operation,
-      effect: { kind: 'error', code, writtenBytes },
+      effect: { kind: 'error', code: 'io', writtenBytes },
       on: (path) => path.startsWith('/data/logs'),
       nth: this.#random.between(1, 4),
       times: this.#random.between(1, 2),
@@ -175,31 +165,31 @@ export class Nemesis {
   }
 
   async #fillDisk(): Promise<void> {
-    const { machine, history, pause } = this.#options;
+    const { machine, history, control } = this.#options;
     const free = this.#random.pick([0, 700, 20_000]);
     history.disturbed = true;
     machine.disk.capacityBytes = machine.disk.usedBytes + free;
-    await pause(this.#random.between(100, 2500));
+    await control.pause(this.#random.between(100, 2500));
     machine.disk.capacityBytes = Number.POSITIVE_INFINITY;
     this.#note('space again');
   }
 
   async #cut(): Promise<void> {
-    const { network, pause } = this.#options;
+    const { network, control } = this.#options;
     const host = this.#someClient();
     if (host === undefined) return;
     network.cut(nodeHost, host);
-    await pause(this.#random.between(1, 1500));
+    await control.pause(this.#random.between(1, 1500));
     network.heal();
   }
 
   async #stall(): Promise<void> {
-    const { network, pause } = this.#options;
+    const { network, control } = this.#options;
     const host = this.#someClient();
     if (host === undefined) return;
     if (this.#random.chance(0.5)) network.stall(nodeHost, host);
     else network.stall(host, nodeHost);
-    await pause(this.#random.between(1, 4000));
+    await control.pause(this.#random.between(1, 4000));
     network.heal();
   }
 
@@ -210,8 +200,8 @@ export class Nemesis {
 
   /** The node, or a part of it, has stopped. It is restarted after a while. */
   async #repair(): Promise<void> {
-    const { machine, supervisor, pause, swarm } = this.#options;
-    await pause(this.#random.between(10, 1000));
+    const { machine, supervisor, control, swarm } = this.#options;
+    await control.pause(this.#random.between(10, 1000));
     if (supervisor.isWell) return;
     const mayLosePower = swarm.faults.includes('power-loss');
     await this.#crash(mayLosePower && this.#random.chance(0.5));
@@ -224,6 +214,6 @@ export class Nemesis {
   }
 
   #note(what: string): void {
-    this.#options.timeline.note('nemesis', what);
+    this.#options.control.timeline.note('nemesis', what);
   }
 }

@@ -13,6 +13,8 @@ export interface Plant {
   readonly name: string;
   /** The mistake that the bug represents. */
   readonly mistake: string;
+  /** A seed that finds it. If a change of the product or of the simulation shifts the events, search another one with `--plant`. */
+  readonly seed?: number;
   /** Replaces the drawn size of the journal, if the bug needs a journal or shows only without one. */
   readonly swarm?: { readonly journalBytes?: number };
   readonly files?: (files: FileSystem, randomness: SeededRandomness, host: string) => FileSystem;

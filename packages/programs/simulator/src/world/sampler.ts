@@ -7,7 +7,7 @@ import type { PartitionLog } from '@ottla/log';
 import { encodeRecords, type MetadataImage, type MetadataRecord, snapshotRecords } from '@ottla/metadata-core';
 import type { AssembledNode } from '@ottla/node';
 import { nodeCrc32c } from '@ottla/platform-node';
-import type { Violation } from '../checkers/violation.ts';
+import type { Report } from '../checkers/violation.ts';
 
 interface Bounds {
   readonly start: number;
@@ -26,11 +26,11 @@ const noEpochs = { leaderEpoch: 0 as LeaderEpoch, partitionEpoch: 0 };
 
 /** Remembers the last sample across restarts of the node, to compare the recovered state with it. */
 export class Sampler {
-  readonly #report: (violation: Violation) => void;
+  readonly #report: Report;
   readonly #bounds = new Map<string, Bounds>();
   #metadata: MetadataMark | undefined;
 
-  constructor(report: (violation: Violation) => void) {
+  constructor(report: Report) {
     this.#report = report;
   }
 
@@ -48,9 +48,9 @@ export class Sampler {
     if (before === undefined) return;
     const restored = now.position - entriesOfStart;
     if (restored < before.position)
-      this.#violate('metadata-restart', `committed metadata decreased from ${before.position} to ${restored}`);
+      this.#report('metadata-restart', `committed metadata decreased from ${before.position} to ${restored}`);
     else if (restored === before.position && now.checksum !== before.checksum)
-      this.#violate('metadata-restart', `the image at ${restored} differs after the restart`);
+      this.#report('metadata-restart', `the image at ${restored} differs after the restart`);
   }
 
   #inspectLog(log: PartitionLog): void {
@@ -60,21 +60,17 @@ export class Sampler {
       startOffset <= durableEndOffset && durableEndOffset <= writtenEndOffset && writtenEndOffset <= endOffset;
     if (!isOrdered) {
       const numbers = [startOffset, durableEndOffset, writtenEndOffset, endOffset].join(' ');
-      this.#violate('INV-LOG-1', `${key}: start, durable, written, end are ${numbers}`);
+      this.#report('INV-LOG-1', `${key}: start, durable, written, end are ${numbers}`);
     }
     const before = this.#bounds.get(key);
     if (before !== undefined && startOffset < before.start)
-      this.#violate('log-start-restart', `${key}: the start decreased from ${before.start} to ${startOffset}`);
+      this.#report('log-start-restart', `${key}: the start decreased from ${before.start} to ${startOffset}`);
     if (before !== undefined && durableEndOffset < before.durable)
-      this.#violate(
+      this.#report(
         'durable-end-back',
         `${key}: the durable end decreased from ${before.durable} to ${durableEndOffset}`,
       );
     this.#bounds.set(key, { start: startOffset, durable: durableEndOffset });
-  }
-
-  #violate(invariant: string, message: string): void {
-    this.#report({ invariant, message });
   }
 }
 

@@ -23,27 +23,10 @@ export const faultKinds = [
 ] as const;
 export type FaultKind = (typeof faultKinds)[number];
 
-/** The parameters of one run. Times are in milliseconds. */
-export interface Swarm {
-  readonly faults: readonly FaultKind[];
-  readonly faultEveryMs: number;
-  /** How long the phase with faults lasts. */
-  readonly safetyMs: number;
-  /** The shortest and the longest time of a sync. */
-  readonly syncMs: readonly [number, number];
-  readonly wireMs: readonly [number, number];
-  /** Streams deliver bytes in chunks of random size. */
-  readonly choppedStreams: boolean;
-  /**
-   * With `os` an acknowledgement does not survive a power loss. So such runs have no power losses, and no disk that
-   * loses data.
-   */
-  readonly flushPolicy: 'group' | 'os';
+/** The topics and the clients that each kind of run draws. */
+export interface BasicSwarm {
   readonly partitions: number;
   readonly topics: number;
-  readonly segmentBytes: number;
-  readonly retentionBytes: number;
-  readonly journalBytes: number;
   readonly idempotentProducers: number;
   readonly plainProducers: number;
   /** The values from which plain producers draw the acks of each batch. Default: all kinds. */
@@ -62,6 +45,31 @@ export interface Swarm {
   /** Members of one consumer group, by protocol. Both together: the group changes its protocol while it has members. */
   readonly classicMembers: number;
   readonly assignedMembers: number;
+}
+
+/** The times and sizes that each kind of run draws. Times are in milliseconds. */
+export interface MachineSwarm {
+  readonly faultEveryMs: number;
+  /** How long the phase with faults lasts. */
+  readonly safetyMs: number;
+  /** The shortest and the longest time of a disk sync and, below, of a message on the network. */
+  readonly syncMs: readonly [number, number];
+  readonly wireMs: readonly [number, number];
+  readonly segmentBytes: number;
+  readonly journalBytes: number;
+}
+
+/** The parameters of one run. */
+export interface Swarm extends BasicSwarm, MachineSwarm {
+  readonly faults: readonly FaultKind[];
+  /** Streams deliver bytes in chunks of random size. */
+  readonly choppedStreams: boolean;
+  /**
+   * With `os` an acknowledgement does not survive a power loss. So such runs have no power losses, and no disk that
+   * loses data.
+   */
+  readonly flushPolicy: 'group' | 'os';
+  readonly retentionBytes: number;
 }
 
 const faultsNeedingGroupFlush: ReadonlySet<FaultKind> = new Set(['power-loss', 'sync-error']);
@@ -99,7 +107,11 @@ export function drawSwarm(randomness: SeededRandomness): Swarm {
     compressed: randomness.chance(0.5),
     thinkMs: randomness.pick([10, 40, 120]),
     compacts: randomness.chance(0.4),
-    ...drawMembers(randomness),
+    ...drawMembers(randomness, [
+      [3, 0],
+      [0, 3],
+      [2, 2],
+    ]),
     journalBytes: drawJournalBytes(randomness),
   };
 }
@@ -109,16 +121,13 @@ export function drawJournalBytes(randomness: SeededRandomness): number {
   return randomness.pick([0, 0, 8192, 16_384, 65_536, 262_144]);
 }
 
-/** Half of the runs have no group, which keeps them short. */
-function drawMembers(randomness: SeededRandomness): Pick<Swarm, 'classicMembers' | 'assignedMembers'> {
-  const [classicMembers, assignedMembers] = randomness.pick([
-    [0, 0],
-    [0, 0],
-    [0, 0],
-    [3, 0],
-    [0, 3],
-    [2, 2],
-  ] as const);
+/** Draws one of these groups, or none, which is three times as likely as each and keeps the run short. */
+export function drawMembers(
+  randomness: SeededRandomness,
+  groups: readonly (readonly [classic: number, assigned: number])[],
+): Pick<Swarm, 'classicMembers' | 'assignedMembers'> {
+  const none = [0, 0] as const;
+  const [classicMembers, assignedMembers] = randomness.pick([none, none, none, ...groups]);
   return { classicMembers, assignedMembers };
 }
 

@@ -1,6 +1,6 @@
 /** Each rule on a valid history and on an invalid one. */
 import { describe, expect, it } from 'vitest';
-import { checkHistory, checkRun, historyCheckers } from '../../src/index.ts';
+import { checkHistory, checkRun, historyCheckers } from '../../src/checkers/history-checkers.ts';
 import { key, Script } from '../histories.ts';
 
 const invariantsOf = (script: Script): string[] => [
@@ -131,7 +131,7 @@ describe('histories with a violation', () => {
 
   it('every invariant has a history that violates it', () => {
     const broken = new Set([...bad.map(([invariant]) => invariant), 'sequence-refused', 'producer-id-twice']);
-    expect(historyCheckers.map(({ invariant }) => invariant).filter((invariant) => !broken.has(invariant))).toEqual([]);
+    expect(Object.keys(historyCheckers).filter((invariant) => !broken.has(invariant))).toEqual([]);
   });
 
   it('records that were deleted with their topic are not reported as lost', () => {

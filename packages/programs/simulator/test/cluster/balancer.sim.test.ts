@@ -1,8 +1,7 @@
 /** The balancer on whole nodes. The long test over many seeds is `npm run simulate -- --scenario balancer`. */
 import type { BrokerId } from '@ottla/base';
 import { expect, test } from 'vitest';
-import { balancerFindingSeeds } from '../../src/balancer/plants.ts';
-import { balancerScenario } from '../../src/scenarios/balancer-scenario.ts';
+import { balancer } from '../../src/scenarios/cluster-scenarios.ts';
 import { startScripted } from './scripted-cluster.ts';
 
 const values = Array.from({ length: 20 }, (_, index) => `${index} `.padEnd(2000, '.'));
@@ -125,9 +124,9 @@ test('a move by hand ends while producers write faster than its throttle', async
 }, 120_000);
 
 test('a run of the scenario repairs, and finds nothing wrong', async () => {
-  const { violations, summary } = await balancerScenario.run(1, {});
+  const { violations, summary } = await balancer.run(1, {});
 
   expect(violations).toEqual([]);
   expect(summary).toContain('move for repair');
-  expect([...balancerFindingSeeds.keys()]).toEqual(balancerScenario.plants);
+  expect(balancer.plants.filter(({ seed }) => seed === undefined)).toEqual([]);
 }, 120_000);

@@ -3,7 +3,7 @@
  * `--plant all` finds all planted bugs.
  */
 import { describe, expect, it } from 'vitest';
-import { clusterPlants, findClusterPlant, findingSeeds } from '../../src/cluster/plants/plants.ts';
+import { clusterPlants } from '../../src/cluster/plants/plants.ts';
 import { simulateCluster } from '../../src/cluster/simulate-cluster.ts';
 
 /** Planted bugs that a short run finds. The last one is FAULT-51. */
@@ -21,15 +21,16 @@ describe('a simulated cluster', () => {
   }, 120_000);
 
   it('has a seed for each planted bug', () => {
-    expect([...findingSeeds.keys()]).toEqual(clusterPlants.map(({ name }) => name));
+    expect(clusterPlants.filter(({ seed }) => seed === undefined)).toEqual([]);
   });
 
   it.each(plants)(
     'finds the planted bug %s',
     async (name) => {
+      const plant = clusterPlants.find((one) => one.name === name);
       let found = false;
-      for (const seed of [findingSeeds.get(name) ?? 1, ...otherSeeds]) {
-        const { violations } = await simulateCluster({ seed, plant: findClusterPlant(name), stopAtFirst: true });
+      for (const seed of [plant?.seed ?? 1, ...otherSeeds]) {
+        const { violations } = await simulateCluster({ seed, plant, stopAtFirst: true });
         found = violations.length > 0;
         if (found) break;
       }

@@ -1,10 +1,10 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { queuesScenario } from '../../src/scenarios/queues-scenario.ts';
+import { queues } from '../../src/scenarios/cluster-scenarios.ts';
 
 test('the course of a seed with failing jobs does not depend on the text of their stack traces', async () => {
   const { stackTraceLimit } = Error;
   onTestFinished(() => void (Error.stackTraceLimit = stackTraceLimit));
-  const { hash } = await queuesScenario.run(2, {});
+  const { hash } = await queues.run(2, {});
   Error.stackTraceLimit = 1;
-  expect((await queuesScenario.run(2, {})).hash).toBe(hash);
+  expect((await queues.run(2, {})).hash).toBe(hash);
 });

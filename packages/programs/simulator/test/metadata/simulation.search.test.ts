@@ -3,9 +3,9 @@
  * metadata`.
  */
 import { expect, it } from 'vitest';
-import { findMetadataPlant } from '../../src/metadata/plants.ts';
+import { metadataPlants } from '../../src/metadata/plants.ts';
 import { simulateMetadata } from '../../src/metadata/simulate-metadata.ts';
-import { metadataRestoresScenario } from '../../src/scenarios/metadata-scenario.ts';
+import { findScenario } from '../../src/scenarios/scenarios.ts';
 
 it('is the same for the same seed, and finds no violation', async () => {
   const [one, other] = [await simulateMetadata({ seed: 2 }), await simulateMetadata({ seed: 2 })];
@@ -16,8 +16,8 @@ it('is the same for the same seed, and finds no violation', async () => {
 }, 120_000);
 
 it('restored copies fork a cluster only if it lacks generations in its terms and comparisons', async () => {
-  const guarded = await metadataRestoresScenario.run(6, {});
-  const unguarded = await metadataRestoresScenario.run(6, { plant: 'unguarded-restore' });
+  const guarded = await findScenario('metadata-restores')!.run(6, {});
+  const unguarded = await findScenario('metadata-restores')!.run(6, { plant: 'unguarded-restore' });
 
   expect(guarded.violations).toEqual([]);
   expect(unguarded.violations.map(({ invariant }) => invariant)).toContain('equal-states');
@@ -36,9 +36,10 @@ it.each([
 ])(
   'finds the planted bug %s',
   async (name) => {
+    const plant = metadataPlants.find((one) => one.name === name);
     let found = 0;
     for (let seed = 1; found === 0 && seed <= seedsMax; seed += 1)
-      found = (await simulateMetadata({ seed, plant: findMetadataPlant(name), stopAtFirst: true })).violations.length;
+      found = (await simulateMetadata({ seed, plant, stopAtFirst: true })).violations.length;
 
     expect(found, `not found in ${seedsMax} seeds`).toBeGreaterThan(0);
   },

@@ -5,7 +5,6 @@ import { mirrorCoordinator } from '@ottla/metadata-core';
 import { createSeededRandomness, type SeededRandomness } from '@ottla/testing';
 import { expect, test } from 'vitest';
 import { ClusterNemesis } from '../../src/cluster/nemesis.ts';
-import { NewestStates } from '../../src/cluster/replicas.ts';
 import { type ClusterSwarm, drawClusterSwarm } from '../../src/cluster/swarm.ts';
 import { History, partitionKey } from '../../src/history/history.ts';
 import { appendRecords } from '../../src/mirror/batches.ts';
@@ -56,17 +55,12 @@ class Run {
   nemesis({ name, cluster }: Site, other: Site): ClusterNemesis {
     return new ClusterNemesis({
       cluster,
-      time: this.control.time,
+      control: this.control,
       history: new History(),
       chance: this.#chance.stream(`nemesis of ${name}`),
       swarm: this.#swarm,
-      note: (what) => this.control.timeline.note('nemesis', what),
-      pause: (delayMs) => this.control.pause(delayMs),
-      states: new NewestStates(cluster.all),
       keys: () => [partitionKey('t', 0), partitionKey(offsetsTopic, 0)],
       clients: () => other.cluster.hosts,
-      killClient: () => undefined,
-      extension: undefined,
     });
   }
 

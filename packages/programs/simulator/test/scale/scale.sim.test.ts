@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findClusterPlant } from '../../src/cluster/plants/plants.ts';
+import { clusterPlants } from '../../src/cluster/plants/plants.ts';
 import { checkPlacement } from '../../src/scale/placement.ts';
 import { simulateScale } from '../../src/scale/simulate-scale.ts';
 
@@ -21,7 +21,10 @@ test('a small cluster keeps its records through the loss of a rack and a rolling
 }, 120_000);
 
 test('the run finds the records that only a leader in the lost rack had', async () => {
-  const { violations } = await simulateScale({ ...small, plant: findClusterPlant('leader-alone-acknowledges') });
+  const { violations } = await simulateScale({
+    ...small,
+    plant: clusterPlants.find(({ name }) => name === 'leader-alone-acknowledges'),
+  });
 
   expect(violations.map(({ invariant }) => invariant)).toContain('unseen');
 }, 120_000);

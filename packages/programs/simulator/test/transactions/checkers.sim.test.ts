@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { PolledRecord } from '../../src/history/operations.ts';
 import { blockedMsMax } from '../../src/limits.ts';
-import { checkTransactions } from '../../src/transactions/checkers/checkers.ts';
+import { checkTransactions } from '../../src/transactions/checkers.ts';
 import { TransactionHistory } from '../../src/transactions/history.ts';
 
 const a = { offset: 0, value: 'a' };

@@ -3,8 +3,8 @@
  * must agree with real time over all keys, and each response must show its keys as the writes up to its revision left
  * them. Stale reads are checked too: they may return an old state, but not a wrong one.
  */
-import { type CallOperation, describeCall, type KeyCall, type KeyView, mayWrite } from './key-call.ts';
-import { revisionsSeen, writersOf } from './revisions-seen.ts';
+import { type CallOperation, describeCall, type KeyCall, mayWrite } from './key-call.ts';
+import { hasWritten, type Observation, observationsOf, revisionsSeen, writersOf } from './revisions-seen.ts';
 
 /** Returns one sentence for each violation. */
 export function checkRevisions(history: readonly KeyCall[]): readonly string[] {
@@ -65,14 +65,6 @@ function endedOf(call: KeyCall, { at, answer: result }: NonNullable<KeyCall['ret
 interface Change {
   readonly revision: number;
   readonly value: string | undefined;
-}
-
-/** One key in a response, as it was after revision `upTo`. */
-interface Observation {
-  readonly path: string;
-  readonly view: KeyView | null;
-  /** The last revision that the response includes. */
-  readonly upTo: number;
 }
 
 class ObservedKeysCheck {
@@ -149,29 +141,6 @@ class ObservedKeysCheck {
     const endedAt = reader.returned?.at ?? Number.POSITIVE_INFINITY;
     return (this.#maybeDeleted.get(path) ?? []).some(({ calledAt }) => calledAt <= endedAt);
   }
-}
-
-/** The keys in a response. For a list, only existing keys: the search checks whether others are missing. */
-function observationsOf(call: KeyCall): readonly Observation[] {
-  const { request, returned } = call;
-  const result = returned?.answer;
-  if (result === undefined) return [];
-  if (result.kind === 'list') return result.keys.map((view) => ({ path: view.path, view, upTo: result.revision }));
-  if (result.kind === 'get')
-    return request.kind === 'get' ? [{ path: request.path, view: result.key, upTo: result.revision }] : [];
-  if (request.kind !== 'transact') return [];
-  const chosen = result.held ? request.operations : request.otherwise;
-  const upTo = hasWritten(call) ? result.revision - 1 : result.revision;
-  return chosen.map(({ path }, at) => ({ path, view: result.before[at] ?? null, upTo }));
-}
-
-/** Whether the call changed something and so has its own revision. Deleting a missing key changes nothing. */
-function hasWritten({ request, returned }: KeyCall): boolean {
-  if (request.kind !== 'transact') return false;
-  const result = returned?.answer;
-  if (result?.kind !== 'transact') return true;
-  const chosen = result.held ? request.operations : request.otherwise;
-  return chosen.some(({ kind }, at) => kind === 'put' || (kind === 'delete' && (result.before[at] ?? null) !== null));
 }
 
 function lastUpTo(changes: readonly Change[], revision: number): Change | undefined {

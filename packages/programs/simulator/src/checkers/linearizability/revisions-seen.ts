@@ -9,7 +9,8 @@ export function revisionsSeen(calls: readonly KeyCall[]): ReadonlyMap<number, nu
     const result = call.returned?.answer;
     if (result?.kind === 'transact' && mayWrite(call.request)) seen.set(number, result.revision);
   }
-  for (const { view } of calls.flatMap(viewsIn)) {
+  for (const { view } of calls.flatMap(observationsOf)) {
+    if (view === null) continue;
     const writer = writers.get(view.value);
     if (writer !== undefined && !seen.has(writer)) seen.set(writer, view.modRevision);
   }
@@ -26,17 +27,33 @@ export function writersOf(calls: readonly KeyCall[]): ReadonlyMap<string, number
   return writers;
 }
 
-/** All keys in a response, with their paths. */
-export function viewsIn({ request, returned }: KeyCall): readonly { readonly path: string; readonly view: KeyView }[] {
+/** One key in a response, as it was after revision `upTo`. */
+export interface Observation {
+  readonly path: string;
+  readonly view: KeyView | null;
+  /** The last revision that the response includes. */
+  readonly upTo: number;
+}
+
+/** The keys in a response. For a list, only existing keys: the search checks whether others are missing. */
+export function observationsOf(call: KeyCall): readonly Observation[] {
+  const { request, returned } = call;
   const result = returned?.answer;
   if (result === undefined) return [];
-  if (result.kind === 'list') return result.keys.map((view) => ({ path: view.path, view }));
+  if (result.kind === 'list') return result.keys.map((view) => ({ path: view.path, view, upTo: result.revision }));
   if (result.kind === 'get')
-    return request.kind === 'get' && result.key !== null ? [{ path: request.path, view: result.key }] : [];
+    return request.kind === 'get' ? [{ path: request.path, view: result.key, upTo: result.revision }] : [];
   if (request.kind !== 'transact') return [];
   const chosen = result.held ? request.operations : request.otherwise;
-  return chosen.flatMap(({ path }, at) => {
-    const view = result.before[at];
-    return view === undefined || view === null ? [] : [{ path, view }];
-  });
+  const upTo = hasWritten(call) ? result.revision - 1 : result.revision;
+  return chosen.map(({ path }, at) => ({ path, view: result.before[at] ?? null, upTo }));
+}
+
+/** Whether the call changed something and so has its own revision. Deleting a missing key changes nothing. */
+export function hasWritten({ request, returned }: KeyCall): boolean {
+  if (request.kind !== 'transact') return false;
+  const result = returned?.answer;
+  if (result?.kind !== 'transact') return true;
+  const chosen = result.held ? request.operations : request.otherwise;
+  return chosen.some(({ kind }, at) => kind === 'put' || (kind === 'delete' && (result.before[at] ?? null) !== null));
 }

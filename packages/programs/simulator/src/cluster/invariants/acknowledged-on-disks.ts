@@ -73,10 +73,10 @@ function check(
   });
   const copies = new Set(hosts).size;
   if (copies >= minInsyncReplicasOf(members, topicOf(key))) return;
-  report({
-    invariant: 'acknowledged-on-disks',
-    message: `${values[0]} was acknowledged at ${key}@${baseOffset}, and the replicas end at ${durableEnds.join(', ')}`,
-  });
+  report(
+    'acknowledged-on-disks',
+    `${values[0]} was acknowledged at ${key}@${baseOffset}, and the replicas end at ${durableEnds.join(', ')}`,
+  );
 }
 
 /** The value of the topic, or else that of the nodes. */

@@ -1,4 +1,4 @@
-import type { Violation } from '../../checkers/violation.ts';
+import type { Report } from '../../checkers/violation.ts';
 import type { History } from '../../history/history.ts';
 import type { PartitionKey } from '../../history/operations.ts';
 import type { Member } from '../cluster.ts';
@@ -11,7 +11,7 @@ export interface ClusterView {
   /** The partitions of existing topics. */
   readonly keys: () => readonly PartitionKey[];
   readonly history: History;
-  readonly report: (violation: Violation) => void;
+  readonly report: Report;
 }
 
 /** A rule that holds at any time, also during faults. */

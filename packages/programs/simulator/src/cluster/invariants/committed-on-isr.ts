@@ -25,10 +25,10 @@ export class CommittedOnIsr implements ClusterInvariant {
       for (const [index, member] of members.entries()) {
         const log = logs[index];
         if (log === undefined || log.durableEndOffset >= highest || !isr.some((id) => id === member.id)) continue;
-        report({
-          invariant: 'INV-HW-2',
-          message: `${key}: the high watermark was ${highest}, but ${member.host} is in the ISR and has only ${log.durableEndOffset}`,
-        });
+        report(
+          'INV-HW-2',
+          `${key}: the high watermark was ${highest}, but ${member.host} is in the ISR and has only ${log.durableEndOffset}`,
+        );
       }
     }
   }

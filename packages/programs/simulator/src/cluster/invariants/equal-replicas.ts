@@ -14,7 +14,7 @@ export async function compareReplicas({ members, states, keys, report }: Cluster
     for (const member of holders) {
       const log = logOn(member, key);
       if (log === undefined) {
-        report({ invariant: 'equal-replicas', message: `${member.host} has no log of ${key}` });
+        report('equal-replicas', `${member.host} has no log of ${key}`);
         continue;
       }
       const batches = await committedBatches(log, startOf(holders.map((holder) => logOn(holder, key))));
@@ -23,7 +23,7 @@ export async function compareReplicas({ members, states, keys, report }: Cluster
       if (at < 0 && batches.length === first.length) continue;
       const index = at < 0 ? first.length : at;
       const message = `${key}: ${holders[0]?.host} has ${first[index]}, and ${member.host} has ${batches[index]}`;
-      report({ invariant: 'equal-replicas', message });
+      report('equal-replicas', message);
     }
   }
 }

@@ -24,10 +24,7 @@ function check(topics: MetadataImage['topics'], { members, report }: ClusterView
       for (const dropped of [reassignment?.adding ?? [], reassignment?.removing ?? []]) {
         const kept = replicas.filter((id) => !dropped.includes(id));
         if (new Set(kept.map((id) => members[id - 1]?.hostId)).size < kept.length)
-          report({
-            invariant: 'INV-HOST-1',
-            message: `${name}-${index}: two of the replicas ${kept.join(' ')} share a host`,
-          });
+          report('INV-HOST-1', `${name}-${index}: two of the replicas ${kept.join(' ')} share a host`);
       }
     }
   }

@@ -11,6 +11,7 @@ const swarm = { ...quickChanges, ...plannedChanges, syncMs: [0.2, 2], wireMs: [1
 
 export const noHandOver: ClusterPlant = {
   name: 'no-hand-over',
+  seed: 5,
   mistake: 'a move or an election replaces a leader that alone has acknowledged records',
   rules: steps((state, input, step) => {
     const effects = input.kind === 'handOverChanged' ? [] : step(input);
@@ -20,17 +21,21 @@ export const noHandOver: ClusterPlant = {
   swarm: { ...swarm, faults: ['short-lag'] },
 };
 
-export const noHandOverAtStop: ClusterPlant = {
-  ...noHandOver,
-  name: 'no-hand-over-at-stop',
-  mistake: 'a leader stops while it alone has acknowledged records',
-  swarm: { ...swarm, faults: ['planned-restart'], replicaAdministrators: 0 },
-};
-
-export const acknowledgementInHandOver: ClusterPlant = {
-  name: 'acknowledgement-in-hand-over',
-  mistake:
-    'a leader waits for its followers, and then acknowledges further records alone until it learns of its successor',
-  rules: steps((_state, input, step) => (input.kind === 'handOverChanged' ? [] : step(input))),
-  swarm,
-};
+export const handOverPlants: readonly ClusterPlant[] = [
+  noHandOver,
+  {
+    ...noHandOver,
+    name: 'no-hand-over-at-stop',
+    seed: 2,
+    mistake: 'a leader stops while it alone has acknowledged records',
+    swarm: { ...swarm, faults: ['planned-restart'], replicaAdministrators: 0 },
+  },
+  {
+    name: 'acknowledgement-in-hand-over',
+    seed: 1,
+    mistake:
+      'a leader waits for its followers, and then acknowledges further records alone until it learns of its successor',
+    rules: steps((_state, input, step) => (input.kind === 'handOverChanged' ? [] : step(input))),
+    swarm,
+  },
+];

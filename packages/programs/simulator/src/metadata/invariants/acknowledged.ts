@@ -1,6 +1,6 @@
 /** INV-META-SIM-6: acknowledged changes exist at the end, refused ones do not, and assigned ids are unique. */
 import { type MetadataImage, topicByName } from '@ottla/metadata-core';
-import type { Report } from './invariant.ts';
+import type { Report } from '../../checkers/violation.ts';
 
 export class Acknowledged {
   readonly #topics = new Map<string, 'committed' | 'refused'>();

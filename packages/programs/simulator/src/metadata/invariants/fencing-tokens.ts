@@ -3,7 +3,8 @@
  * increase on every node. So there is at most one holder at each revision.
  */
 import { leaderOf } from '@ottla/metadata-core';
-import type { Published, Report } from './invariant.ts';
+import type { Report } from '../../checkers/violation.ts';
+import type { Published } from './invariant.ts';
 
 export interface FencingTokens {
   readonly published: (published: Published) => void;

@@ -12,5 +12,3 @@ export interface Published {
   readonly image: MetadataImage;
   readonly delta: MetadataDelta;
 }
-
-export type Report = (invariant: string, message: string) => void;

@@ -2,8 +2,10 @@
  * INV-META-SIM-3: a session does not expire while its leader confirms keep-alives in time. A session without
  * keep-alives expires within a limit. INV-META-SIM-4: the keys of a session are deleted with it.
  */
+
+import type { Report } from '../../checkers/violation.ts';
 import { clockRateMax } from '../../limits.ts';
-import type { Published, Report } from './invariant.ts';
+import type { Published } from './invariant.ts';
 
 interface TrackedSession {
   readonly timeoutMs: number;

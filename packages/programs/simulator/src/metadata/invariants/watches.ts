@@ -10,7 +10,8 @@ import {
   type RevisionChanges,
   type WatchBatch,
 } from '@ottla/metadata-core';
-import type { Published, Report } from './invariant.ts';
+import type { Report } from '../../checkers/violation.ts';
+import type { Published } from './invariant.ts';
 
 /** The changes of each revision below a prefix, as nodes published them. */
 export class RevisionsKnown {
@@ -90,7 +91,7 @@ export class WatchRevisions {
       return;
     }
     const expected = this.#known.between(this.position, batch.revision);
-    const text = [...grouped(batch.keys)].map(textOf).join('; ');
+    const text = textOf(batch.keys);
     if (batch.revision < this.position)
       this.#report('watches', `a watch goes back from ${this.position} to ${batch.revision}`);
     if (text !== expected)
@@ -115,11 +116,6 @@ export class WatchRevisions {
 
 function stateOf(keys: readonly KeyState[]): string {
   return keys.map(({ path, modRevision }) => `${path} ${modRevision}`).join('; ');
-}
-
-/** A revision writes each path at most once, and each key contains its revision. */
-function grouped(keys: WatchBatch['keys']): readonly (readonly KeyEvent[])[] {
-  return keys.map((event) => [event]);
 }
 
 type KeyEvent = RevisionChanges['keys'][number];

@@ -1,15 +1,8 @@
 /** The planted bugs of transactions: deliberate mistakes that the simulation must find. */
 import type { ClusterPlant } from '../../cluster/plants/cluster-plant.ts';
 import type { ClusterSwarm } from '../../cluster/swarm.ts';
-import type { Plant } from '../../world/plant.ts';
-import { abortedOffsetsCount, partitionNotAdded, wrongMarker } from './peer-plants.ts';
-import {
-  isolationIgnored,
-  lateEndAccepted,
-  lateWriteAccepted,
-  timeoutIgnored,
-  unstableOffsets,
-} from './request-plants.ts';
+import { peerPlants } from './peer-plants.ts';
+import { requestPlants } from './request-plants.ts';
 
 /** The parameters of a short run with many transactions. The workload's late calls and aborts are enough to find each bug. */
 const swarm: Partial<ClusterSwarm> = {
@@ -24,18 +17,6 @@ const swarm: Partial<ClusterSwarm> = {
   compacts: false,
 };
 
-/** Each with a seed that finds it. If a change shifts the events, search another one with `--plant`. */
-const planted: readonly (readonly [Plant, number])[] = [
-  [isolationIgnored, 1],
-  [timeoutIgnored, 1],
-  [unstableOffsets, 1],
-  [lateEndAccepted, 2],
-  [lateWriteAccepted, 1],
-  [wrongMarker, 1],
-  [abortedOffsetsCount, 1],
-  [partitionNotAdded, 1],
-];
+const all = [...requestPlants, ...peerPlants];
 
-export const transactionPlants: readonly ClusterPlant[] = planted.map(([plant]) => ({ ...plant, swarm }));
-
-export const findingSeeds: ReadonlyMap<string, number> = new Map(planted.map(([{ name }, seed]) => [name, seed]));
+export const transactionPlants: readonly ClusterPlant[] = all.map((plant) => ({ ...plant, swarm }));
