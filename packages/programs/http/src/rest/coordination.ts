@@ -29,78 +29,6 @@ async function firstOf<Item>(all: AsyncIterable<Item>): Promise<{ items: Item[];
   return { items, isComplete: true };
 }
 
-const listKeys: Operation = {
-  id: 'listKeys',
-  method: 'get',
-  path: '/keys',
-  rights: ['describe key'],
-  isListing: true,
-  summary: 'Lists keys in the order of their paths, without values.',
-  query: { 'prefix?': text('Default: `/`.'), 'after?': text('Only paths after this one.') },
-  response: members({ keys: list(members(keyFacts)), isComplete }),
-  run: async ({ c, input: { prefix = '/', after = '' } }) => {
-    const { items, ...rest } = await firstOf(c.var.clients.coordination.list(prefix, { after, keysOnly: true }));
-    return { keys: items.map(({ value: _, ...facts }) => facts), ...rest };
-  },
-};
-
-const getKey: Operation = {
-  id: 'getKey',
-  method: 'get',
-  path: '/key',
-  rights: ['read key'],
-  summary: 'Reads a key.',
-  query: { path: text() },
-  response: members({ ...keyFacts, ...value }),
-  run: async ({ c, input: { path } }) => {
-    const key = await c.var.clients.coordination.get(path);
-    if (key === undefined) throw new HttpError(404, `there is no key ${path}`);
-    return keyJson(key);
-  },
-};
-
-const putKey: Operation = {
-  id: 'putKey',
-  method: 'put',
-  path: '/key',
-  rights: ['write key'],
-  rightsNote: 'A request with `modRevision` also needs `read`.',
-  summary: 'Creates or replaces a key.',
-  body: members({
-    path: text(),
-    ...value,
-    'modRevision?': integer(
-      'Write only if the key still has this revision; 0: if it does not exist. Otherwise: 409.',
-      0,
-    ),
-  }),
-  response: members({ ...keyFacts, ...value }),
-  run: async ({ c, input }) => {
-    const { coordination } = c.var.clients;
-    const { path, modRevision } = input;
-    const bytes = bytesFrom(input.value, input.valueEncoding, 'value') ?? '';
-    if (modRevision === undefined) return keyJson(await coordination.put(path, bytes));
-    const seen = await coordination.get(path);
-    const key =
-      (seen?.modRevision ?? 0) === modRevision ? await coordination.compareAndSet(path, seen, bytes) : undefined;
-    if (key !== undefined) return keyJson(key);
-    throw new HttpError(
-      409,
-      modRevision === 0 ? `key ${path} exists` : `key ${path} has changed since it was read; read it again`,
-    );
-  },
-};
-
-const deleteKey: Operation = {
-  id: 'deleteKey',
-  method: 'delete',
-  path: '/key',
-  rights: ['delete key'],
-  summary: 'Deletes a key, if it exists.',
-  query: { path: text() },
-  run: ({ c, input }) => c.var.clients.coordination.delete(input.path),
-};
-
 const candidate = members({
   ...value,
   token: integer('The fencing token; 0 while the candidate waits.'),
@@ -147,22 +75,84 @@ function listContests(kind: 'locks' | 'elections'): Operation {
   return operation as Operation;
 }
 
-const endSession: Operation = {
-  id: 'endSession',
-  method: 'delete',
-  path: '/sessions/{session}',
-  rights: ['alter cluster'],
-  rightsNote: "Not needed for the caller's own sessions.",
-  summary: 'Ends the session of a coordination client, with its keys, candidacies and locks.',
-  run: ({ c, param }) => c.var.clients.coordination.endSession(Number(param('session'))),
-};
-
 export const coordinationOperations: readonly Operation[] = [
-  listKeys,
-  getKey,
-  putKey,
-  deleteKey,
+  {
+    id: 'listKeys',
+    method: 'get',
+    path: '/keys',
+    rights: ['describe key'],
+    isListing: true,
+    summary: 'Lists keys in the order of their paths, without values.',
+    query: { 'prefix?': text('Default: `/`.'), 'after?': text('Only paths after this one.') },
+    response: members({ keys: list(members(keyFacts)), isComplete }),
+    run: async ({ c, input: { prefix = '/', after = '' } }) => {
+      const { items, ...rest } = await firstOf(c.var.clients.coordination.list(prefix, { after, keysOnly: true }));
+      return { keys: items.map(({ value: _, ...facts }) => facts), ...rest };
+    },
+  },
+  {
+    id: 'getKey',
+    method: 'get',
+    path: '/key',
+    rights: ['read key'],
+    summary: 'Reads a key.',
+    query: { path: text() },
+    response: members({ ...keyFacts, ...value }),
+    run: async ({ c, input: { path } }) => {
+      const key = await c.var.clients.coordination.get(path);
+      if (key === undefined) throw new HttpError(404, `there is no key ${path}`);
+      return keyJson(key);
+    },
+  },
+  {
+    id: 'putKey',
+    method: 'put',
+    path: '/key',
+    rights: ['write key'],
+    rightsNote: 'A request with `modRevision` also needs `read`.',
+    summary: 'Creates or replaces a key.',
+    body: members({
+      path: text(),
+      ...value,
+      'modRevision?': integer(
+        'Write only if the key still has this revision; 0: if it does not exist. Otherwise: 409.',
+        0,
+      ),
+    }),
+    response: members({ ...keyFacts, ...value }),
+    run: async ({ c, input }) => {
+      const { coordination } = c.var.clients;
+      const { path, modRevision } = input;
+      const bytes = bytesFrom(input.value, input.valueEncoding, 'value') ?? '';
+      if (modRevision === undefined) return keyJson(await coordination.put(path, bytes));
+      const seen = await coordination.get(path);
+      const key =
+        (seen?.modRevision ?? 0) === modRevision ? await coordination.compareAndSet(path, seen, bytes) : undefined;
+      if (key !== undefined) return keyJson(key);
+      throw new HttpError(
+        409,
+        modRevision === 0 ? `key ${path} exists` : `key ${path} has changed since it was read; read it again`,
+      );
+    },
+  },
+  {
+    id: 'deleteKey',
+    method: 'delete',
+    path: '/key',
+    rights: ['delete key'],
+    summary: 'Deletes a key, if it exists.',
+    query: { path: text() },
+    run: ({ c, input }) => c.var.clients.coordination.delete(input.path),
+  },
   listContests('locks'),
   listContests('elections'),
-  endSession,
+  {
+    id: 'endSession',
+    method: 'delete',
+    path: '/sessions/{session}',
+    rights: ['alter cluster'],
+    rightsNote: "Not needed for the caller's own sessions.",
+    summary: 'Ends the session of a coordination client, with its keys, candidacies and locks.',
+    run: ({ c, param }) => c.var.clients.coordination.endSession(Number(param('session'))),
+  },
 ];

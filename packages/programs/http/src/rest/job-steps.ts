@@ -28,69 +28,74 @@ const step = members({
   'started?': members({ queue: text(), ids: list(text()) }),
 });
 
-const getJobSteps: Operation = {
-  id: 'getJobSteps',
-  method: 'get',
-  path: '/queues/{queue}/jobs/{job}/steps',
-  rights: ['describe group', 'read topic'],
-  rightsNote: "For both the queue's topic and its journal.",
-  summary: 'Lists the steps of a job in a queue with steps. A step is listed once it has run for a second.',
-  response: members({
-    steps: list(step),
-    'version?': integer('The `version` of the worker that has begun the job.'),
-    'waitsInSteps?': text('For a delayed job that waits in its steps: the words that follow "waits for".'),
-    unusedSignals: list(text(), 'The names of the first 100 accepted signals that the handler has not got.'),
-  }),
-  run: async ({ c, param }) => {
-    const { clients } = c.var;
-    const queue = param('queue');
-    const job = await existingJob(clients.admin.queues.jobs(queue, queue), queue, param('job'));
-    const { requireSteps, stepsOfJob } = await loadStepTools();
-    await requireSteps(clients.admin, queue);
-    const { steps, omittedResults, unusedSignals, ...run } = await stepsOfJob(clients, queue, job, stepResultCharsMax);
-    return {
-      ...run,
-      unusedSignals: unusedSignals.slice(0, 100).map(({ name }) => name),
-      steps: steps.map(({ startedAt, finishedAt, until, ...rest }) => ({
-        ...rest,
-        startedMs: startedAt.getTime(),
-        finishedMs: finishedAt?.getTime(),
-        untilMs: until?.getTime(),
-        resultOmitted: omittedResults.has(rest.name) || undefined,
-      })),
-    };
-  },
-};
-
-const sendSignal: Operation = {
-  id: 'signalJob',
-  method: 'post',
-  path: '/queues/{queue}/jobs/{job}/signals',
-  rights: ['describe group', 'read topic', 'write topic'],
-  rightsNote: "`read` on both the queue's topic and its journal, and `write` on the journal.",
-  summary: 'Sends a signal to a job in a queue with steps. The signal is stored until a `waitFor` of that job uses it.',
-  body: members({
-    name: text(),
-    'value?': { description: 'Any JSON, up to 900 KB.' },
-    'id?': text('The job gets only the first signal with this id and name, so the request can be repeated.'),
-  }),
-  response: members({
-    signalled: flag('False if the job has finished or accepts no more signals, or if there is none.'),
-  }),
-  run: async ({ c, param, input, text }) => {
-    const { node, caller, clients } = c.var;
-    const journal = journalTopicOf(param('queue'));
-    // Check the permission here. The SDK skips the write for a finished job, so it would not report a missing permission then.
-    const [mayWrite] = await node.permits(caller, ['write'], 'topic', journal);
-    if (mayWrite !== true)
-      throw new HttpError(
-        403,
-        `a signal needs the write permission on topic ${journal}; grant the roles --adder --watcher --steps`,
-        { code: 'TOPIC_AUTHORIZATION_FAILED' },
+export const jobStepOperations: readonly Operation[] = [
+  {
+    id: 'getJobSteps',
+    method: 'get',
+    path: '/queues/{queue}/jobs/{job}/steps',
+    rights: ['describe group', 'read topic'],
+    rightsNote: "For both the queue's topic and its journal.",
+    summary: 'Lists the steps of a job in a queue with steps. A step is listed once it has run for a second.',
+    response: members({
+      steps: list(step),
+      'version?': integer('The `version` of the worker that has begun the job.'),
+      'waitsInSteps?': text('For a delayed job that waits in its steps: the words that follow "waits for".'),
+      unusedSignals: list(text(), 'The names of the first 100 accepted signals that the handler has not got.'),
+    }),
+    run: async ({ c, param }) => {
+      const { clients } = c.var;
+      const queue = param('queue');
+      const job = await existingJob(clients.admin.queues.jobs(queue, queue), queue, param('job'));
+      const { requireSteps, stepsOfJob } = await loadStepTools();
+      await requireSteps(clients.admin, queue);
+      const { steps, omittedResults, unusedSignals, ...run } = await stepsOfJob(
+        clients,
+        queue,
+        job,
+        stepResultCharsMax,
       );
-    const { signalJob } = await loadStepTools();
-    return { signalled: await signalJob(clients, param('queue'), param('job'), readJson(text) as typeof input) };
+      return {
+        ...run,
+        unusedSignals: unusedSignals.slice(0, 100).map(({ name }) => name),
+        steps: steps.map(({ startedAt, finishedAt, until, ...rest }) => ({
+          ...rest,
+          startedMs: startedAt.getTime(),
+          finishedMs: finishedAt?.getTime(),
+          untilMs: until?.getTime(),
+          resultOmitted: omittedResults.has(rest.name) || undefined,
+        })),
+      };
+    },
   },
-};
-
-export const jobStepOperations: readonly Operation[] = [getJobSteps, sendSignal];
+  {
+    id: 'signalJob',
+    method: 'post',
+    path: '/queues/{queue}/jobs/{job}/signals',
+    rights: ['describe group', 'read topic', 'write topic'],
+    rightsNote: "`read` on both the queue's topic and its journal, and `write` on the journal.",
+    summary:
+      'Sends a signal to a job in a queue with steps. The signal is stored until a `waitFor` of that job uses it.',
+    body: members({
+      name: text(),
+      'value?': { description: 'Any JSON, up to 900 KB.' },
+      'id?': text('The job gets only the first signal with this id and name, so the request can be repeated.'),
+    }),
+    response: members({
+      signalled: flag('False if the job has finished or accepts no more signals, or if there is none.'),
+    }),
+    run: async ({ c, param, input, text }) => {
+      const { node, caller, clients } = c.var;
+      const journal = journalTopicOf(param('queue'));
+      // Check the permission here. The SDK skips the write for a finished job, so it would not report a missing permission then.
+      const [mayWrite] = await node.permits(caller, ['write'], 'topic', journal);
+      if (mayWrite !== true)
+        throw new HttpError(
+          403,
+          `a signal needs the write permission on topic ${journal}; grant the roles --adder --watcher --steps`,
+          { code: 'TOPIC_AUTHORIZATION_FAILED' },
+        );
+      const { signalJob } = await loadStepTools();
+      return { signalled: await signalJob(clients, param('queue'), param('job'), readJson(text) as typeof input) };
+    },
+  },
+];

@@ -67,105 +67,106 @@ const job = members({
   }),
 });
 
-const listJobs: Operation = {
-  id: 'listJobs',
-  method: 'get',
-  path: `${queuePath}/jobs`,
-  rights: ['describe group', 'read topic'],
-  summary: 'Lists the jobs in one or more states, with when they ran, or why and until when they wait.',
-  query: {
-    state: list(
-      choice(listableJobStates),
-      'Repeat it for several states. `completed` alone needs a queue that keeps results.',
-    ),
-    'newestFirst?': flag('Starts with the job that was added last. Default: by partition and offset.'),
-    'lastFinishedFirst?': flag('Starts with the job that completed or died last. Only for `dead` and `completed`.'),
-    'limit?': integer('Default: 100.', 1, 1_000),
-    'cursor?': text('That of the previous page.'),
+export const jobOperations: readonly Operation[] = [
+  {
+    id: 'listJobs',
+    method: 'get',
+    path: `${queuePath}/jobs`,
+    rights: ['describe group', 'read topic'],
+    summary: 'Lists the jobs in one or more states, with when they ran, or why and until when they wait.',
+    query: {
+      state: list(
+        choice(listableJobStates),
+        'Repeat it for several states. `completed` alone needs a queue that keeps results.',
+      ),
+      'newestFirst?': flag('Starts with the job that was added last. Default: by partition and offset.'),
+      'lastFinishedFirst?': flag('Starts with the job that completed or died last. Only for `dead` and `completed`.'),
+      'limit?': integer('Default: 100.', 1, 1_000),
+      'cursor?': text('That of the previous page.'),
+    },
+    response: members({
+      jobs: list(job),
+      'cursor?': text('For the next page, which may be empty. Absent at the end.'),
+    }),
+    run: async (call) => {
+      const { state, ...page } = call.input;
+      const { jobs, cursor } = await jobsOf(call).list(state, page);
+      return { jobs: jobs.map(jobJson), cursor };
+    },
   },
-  response: members({ jobs: list(job), 'cursor?': text('For the next page, which may be empty. Absent at the end.') }),
-  run: async (call) => {
-    const { state, ...page } = call.input;
-    const { jobs, cursor } = await jobsOf(call).list(state, page);
-    return { jobs: jobs.map(jobJson), cursor };
+  {
+    id: 'getJob',
+    method: 'get',
+    path: `${queuePath}/jobs/{job}`,
+    rights: ['describe group', 'read topic'],
+    summary: 'Describes the job with this partition and offset, such as `0-42`, or with this `customId`.',
+    response: job,
+    run: async (call) => jobJson(await existingJob(jobsOf(call), call.param('queue'), call.param('job'))),
   },
-};
-
-const getJob: Operation = {
-  id: 'getJob',
-  method: 'get',
-  path: `${queuePath}/jobs/{job}`,
-  rights: ['describe group', 'read topic'],
-  summary: 'Describes the job with this partition and offset, such as `0-42`, or with this `customId`.',
-  response: job,
-  run: async (call) => jobJson(await existingJob(jobsOf(call), call.param('queue'), call.param('job'))),
-};
-
-const cancelJob: Operation = {
-  id: 'cancelJob',
-  method: 'post',
-  path: `${queuePath}/jobs/{job}/cancel`,
-  rights: ['read group', 'read topic'],
-  summary:
-    'Ends a ready, delayed, blocked or dead job. Its record stays in the topic. In a queue with steps, it also cancels the children.',
-  query: {
-    'active?': flag('Also an active job: its signal is aborted, and it ends as cancelled when its handler stops.'),
-    'cleanUp?': flag(
-      'In a queue with steps: the handler gets an error and can undo its work, and the job is cancelled after that.',
-    ),
+  {
+    id: 'cancelJob',
+    method: 'post',
+    path: `${queuePath}/jobs/{job}/cancel`,
+    rights: ['read group', 'read topic'],
+    summary:
+      'Ends a ready, delayed, blocked or dead job. Its record stays in the topic. In a queue with steps, it also cancels the children.',
+    query: {
+      'active?': flag('Also an active job: its signal is aborted, and it ends as cancelled when its handler stops.'),
+      'cleanUp?': flag(
+        'In a queue with steps: the handler gets an error and can undo its work, and the job is cancelled after that.',
+      ),
+    },
+    response: members({ cancelled: flag('False if the job is in another state, or if there is none.') }),
+    run: async (call) => {
+      const { c, param, input } = call;
+      if (await hasSteps(call))
+        return {
+          cancelled: await (await loadStepTools()).cancelJob(c.var.clients, param('queue'), param('job'), input),
+        };
+      if (input.cleanUp === true)
+        throw new HttpError(400, `cleanUp needs a queue with steps, and ${param('queue')} has none`);
+      return { cancelled: await jobsOf(call).cancel(param('job'), { active: input.active }) };
+    },
   },
-  response: members({ cancelled: flag('False if the job is in another state, or if there is none.') }),
-  run: async (call) => {
-    const { c, param, input } = call;
-    if (await hasSteps(call))
-      return { cancelled: await (await loadStepTools()).cancelJob(c.var.clients, param('queue'), param('job'), input) };
-    if (input.cleanUp === true)
-      throw new HttpError(400, `cleanUp needs a queue with steps, and ${param('queue')} has none`);
-    return { cancelled: await jobsOf(call).cancel(param('job'), { active: input.active }) };
+  {
+    id: 'promoteJob',
+    method: 'post',
+    path: `${queuePath}/jobs/{job}/promote`,
+    rights: ['read group', 'read topic'],
+    summary: 'Ends the delay or back-off of a job, or the back-off of its steps.',
+    response: members({
+      promoted: flag('False if the job is not delayed, if there is none, or if it continues to wait in its steps.'),
+      'waitsInSteps?': text('In the last case: the words that follow "waits for".'),
+    }),
+    run: async (call) => {
+      const { c, param } = call;
+      if (!(await hasSteps(call))) return { promoted: await jobsOf(call).promote(param('job')) };
+      const { wasDelayed, waitsInSteps } = await (await loadStepTools()).promoteJob(
+        c.var.clients,
+        param('queue'),
+        param('job'),
+      );
+      return { promoted: wasDelayed && waitsInSteps === undefined, waitsInSteps };
+    },
   },
-};
-
-const promoteJob: Operation = {
-  id: 'promoteJob',
-  method: 'post',
-  path: `${queuePath}/jobs/{job}/promote`,
-  rights: ['read group', 'read topic'],
-  summary: 'Ends the delay or back-off of a job, or the back-off of its steps.',
-  response: members({
-    promoted: flag('False if the job is not delayed, if there is none, or if it continues to wait in its steps.'),
-    'waitsInSteps?': text('In the last case: the words that follow "waits for".'),
-  }),
-  run: async (call) => {
-    const { c, param } = call;
-    if (!(await hasSteps(call))) return { promoted: await jobsOf(call).promote(param('job')) };
-    const { wasDelayed, waitsInSteps } = await (await loadStepTools()).promoteJob(
-      c.var.clients,
-      param('queue'),
-      param('job'),
-    );
-    return { promoted: wasDelayed && waitsInSteps === undefined, waitsInSteps };
+  {
+    id: 'drainJobs',
+    method: 'post',
+    path: `${queuePath}/drain`,
+    rights: ['read group', 'read topic'],
+    summary: 'Cancels all ready and blocked jobs, or removes those in other states.',
+    body: members({
+      'delayed?': flag('Also the delayed jobs.'),
+      'state?': list(choice(drainableJobStates), 'Exactly these states, in place of `delayed`.'),
+    }),
+    response: members({ drained: integer() }),
+    run: async (call) => {
+      const { c, param, input } = call;
+      if (!(await hasSteps(call))) return { drained: await jobsOf(call).drain(input) };
+      return { drained: await (await loadStepTools()).drainJobs(c.var.clients, param('queue'), input) };
+    },
   },
-};
-
-const drainJobs: Operation = {
-  id: 'drainJobs',
-  method: 'post',
-  path: `${queuePath}/drain`,
-  rights: ['read group', 'read topic'],
-  summary: 'Cancels all ready and blocked jobs, or removes those in other states.',
-  body: members({
-    'delayed?': flag('Also the delayed jobs.'),
-    'state?': list(choice(drainableJobStates), 'Exactly these states, in place of `delayed`.'),
-  }),
-  response: members({ drained: integer() }),
-  run: async (call) => {
-    const { c, param, input } = call;
-    if (!(await hasSteps(call))) return { drained: await jobsOf(call).drain(input) };
-    return { drained: await (await loadStepTools()).drainJobs(c.var.clients, param('queue'), input) };
-  },
-};
-
-export const jobOperations: readonly Operation[] = [listJobs, getJob, cancelJob, promoteJob, drainJobs];
+];
 
 export async function existingJob(jobs: JobAdmin, queue: string, id: string): Promise<JobDescription> {
   const job = await jobs.get(id);

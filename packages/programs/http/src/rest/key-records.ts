@@ -70,53 +70,6 @@ const keyRecord = members({
   'decodedValue?': decoded,
 });
 
-const readLast: Operation = {
-  id: 'readLastOfKey',
-  method: 'get',
-  path: '/topics/{topic}/key',
-  rights: ['read topic'],
-  summary: 'Reads the last record of a key. The topic needs the config `key.index.enable`.',
-  query: readingQuery,
-  response: members({
-    position: positionOrNull('Null if the key has no record.'),
-    'record?': keyRecord,
-    'lifeId?': lifeOfResponse,
-  }),
-  run: async (call) => {
-    const key = keyInQuery(call);
-    const last = await withTopic(call, (topic) => topic.last(key, { partition: call.input.partition }));
-    if (last === undefined) return { position: null };
-    const [record] = await shown(call, [storedOf(call, key, last)]);
-    return { position: last.position, record, lifeId: last.lifeId };
-  },
-};
-
-const readHistory: Operation = {
-  id: 'readHistoryOfKey',
-  method: 'get',
-  path: '/topics/{topic}/key/records',
-  rights: ['read topic'],
-  summary:
-    'Reads a page of the records of a key. For the next page, pass the position of its last record as `after`, or backward as `before`.',
-  query: {
-    ...readingQuery,
-    'direction?': choice(['forward', 'backward'], 'Default: forward, with the oldest record first.'),
-    'after?': integer('Only records after this position.', 0),
-    'before?': integer('Only records before this position.', 0),
-    'lifeId?': lifeOfRequest,
-    'limit?': integer('Default: 100.', 1, httpRecordsMax),
-    'skipDeleted?': flag('Continue if offsets beyond `after` are deleted. Default: the status is 409.'),
-  },
-  response: members({
-    records: list(keyRecord),
-    isAtEnd: flag('Whether the range has no further record.'),
-    'lifeId?': lifeOfResponse,
-    'mayBeStale?': mayBeStale,
-    'mayBeCut?': flag('Older offsets are deleted, so the key may have had more records.'),
-  }),
-  run: (call) => withTopic(call, (topic, remarks) => readPage(topic, call, remarks)),
-};
-
 async function readPage(topic: KeyedTopic<Bytes>, call: Call<Paging>, remarks: Remarks): Promise<JsonBytes<Page>> {
   const { partition, after, before, lifeId, skipDeleted, direction, limit = 100 } = call.input;
   const { pages, node } = call.c.var;
@@ -256,4 +209,51 @@ function keyRefusalOf(error: unknown, isAppend: boolean): HttpError | undefined 
   return new HttpError(status, message, { code, more });
 }
 
-export const keyRecordOperations: readonly Operation[] = [readLast, readHistory, append];
+export const keyRecordOperations: readonly Operation[] = [
+  {
+    id: 'readLastOfKey',
+    method: 'get',
+    path: '/topics/{topic}/key',
+    rights: ['read topic'],
+    summary: 'Reads the last record of a key. The topic needs the config `key.index.enable`.',
+    query: readingQuery,
+    response: members({
+      position: positionOrNull('Null if the key has no record.'),
+      'record?': keyRecord,
+      'lifeId?': lifeOfResponse,
+    }),
+    run: async (call) => {
+      const key = keyInQuery(call);
+      const last = await withTopic(call, (topic) => topic.last(key, { partition: call.input.partition }));
+      if (last === undefined) return { position: null };
+      const [record] = await shown(call, [storedOf(call, key, last)]);
+      return { position: last.position, record, lifeId: last.lifeId };
+    },
+  },
+  {
+    id: 'readHistoryOfKey',
+    method: 'get',
+    path: '/topics/{topic}/key/records',
+    rights: ['read topic'],
+    summary:
+      'Reads a page of the records of a key. For the next page, pass the position of its last record as `after`, or backward as `before`.',
+    query: {
+      ...readingQuery,
+      'direction?': choice(['forward', 'backward'], 'Default: forward, with the oldest record first.'),
+      'after?': integer('Only records after this position.', 0),
+      'before?': integer('Only records before this position.', 0),
+      'lifeId?': lifeOfRequest,
+      'limit?': integer('Default: 100.', 1, httpRecordsMax),
+      'skipDeleted?': flag('Continue if offsets beyond `after` are deleted. Default: the status is 409.'),
+    },
+    response: members({
+      records: list(keyRecord),
+      isAtEnd: flag('Whether the range has no further record.'),
+      'lifeId?': lifeOfResponse,
+      'mayBeStale?': mayBeStale,
+      'mayBeCut?': flag('Older offsets are deleted, so the key may have had more records.'),
+    }),
+    run: (call) => withTopic(call, (topic, remarks) => readPage(topic, call, remarks)),
+  },
+  append,
+];

@@ -55,63 +55,6 @@ const queues = members({
   ),
 });
 
-const listQueues: Operation = {
-  id: 'listQueues',
-  method: 'get',
-  path: '/queues',
-  rights: ['describe group', 'describe topic'],
-  isListing: true,
-  summary: 'Lists the queues: each share group with each of its topics.',
-  response: queues,
-  run: async ({ c }) => ({ queues: await c.var.clients.admin.queues.list() }),
-};
-
-const describeQueues: Operation = {
-  id: 'describeQueues',
-  method: 'get',
-  path: '/queues/{queue}',
-  rights: ['describe group', 'describe topic'],
-  isListing: true,
-  summary: 'Describes the queues of the share group with this name. To pause them, set its config `share.paused`.',
-  response: queues,
-  run: async ({ c, param }) => ({ queues: await c.var.clients.admin.queues.describe(param('queue')) }),
-};
-
-const deleteQueue: Operation = {
-  id: 'deleteQueue',
-  method: 'delete',
-  path: '/queues/{queue}',
-  rights: ['delete group'],
-  summary:
-    'Deletes a queue without workers, and the topics that belong to it alone. Those need the permission to delete them too.',
-  response: members({
-    group: text(),
-    unfinishedJobs: integer(),
-    deletedTopics: list(text()),
-    keptTopics: list(members({ topic: text(), reason: text() })),
-  }),
-  run: async ({ c, param }) => {
-    const { workers: _none, ...deletion } = await c.var.clients.admin.queues.delete(param('queue'));
-    return deletion;
-  },
-};
-
-const redrive: Operation = {
-  id: 'redrive',
-  method: 'post',
-  path: '/queues/{queue}/redrive',
-  rights: ['read group', 'read topic'],
-  summary: 'Gives dead jobs to their group again, with all attempts.',
-  body: members({
-    topic: text(),
-    'job?': text('Only this job: partition and offset, such as `0-42`, or its `customId`.'),
-  }),
-  response: members({ redriven: integer() }),
-  run: async ({ c, param, input }) => ({
-    redriven: await c.var.clients.admin.queues.redrive(param('queue'), input.topic, input.job),
-  }),
-};
-
 const timesAndRecord = {
   'cron?': text('Five fields, or six that begin with the seconds. Either this or `everyMs`.'),
   'timeZone?': text('For `cron`, such as `Europe/Berlin`. Default: UTC.'),
@@ -126,24 +69,6 @@ const timesAndRecord = {
 const { 'key?': storedKey, 'value?': storedValue, ...optionalParts } = timesAndRecord;
 const nextRunMs = integer('Milliseconds since 1970.');
 
-const listSchedules: Operation = {
-  id: 'listSchedules',
-  method: 'get',
-  path: '/schedules',
-  rights: ['read topic'],
-  isListing: true,
-  summary: 'Lists the schedules.',
-  response: members({
-    schedules: list(
-      members({
-        ...{ topic: text(), name: text(), ...optionalParts, key: storedKey, value: storedValue, nextRunMs },
-        'lastRunMs?': integer('The planned time of the last run.'),
-      }),
-    ),
-  }),
-  run: async ({ c }) => ({ schedules: (await c.var.clients.admin.schedules.list()).map(scheduleJson) }),
-};
-
 function scheduleJson({
   key,
   value,
@@ -155,51 +80,112 @@ function scheduleJson({
   return { ...rest, ...bytesJson('key', key ?? null), ...bytesJson('value', value ?? null), ...runs };
 }
 
-const putSchedule: Operation = {
-  id: 'putSchedule',
-  method: 'put',
-  path: '/topics/{topic}/schedules/{schedule}',
-  rights: ['write topic'],
-  summary: 'Creates or replaces a schedule, which writes this record at the planned times.',
-  query: { 'create?': flag('With false, a missing schedule is not created. That needs `read` too. Default: true.') },
-  body: members(timesAndRecord),
-  response: members({ nextRunMs }),
-  run: async ({ c, param, input: { key = null, keyEncoding, value = null, valueEncoding, ...times } }) => {
-    if (c.req.query('create') === 'false') {
-      const existing = await c.var.clients.admin.schedules.list(param('topic'));
-      if (!existing.some(({ name }) => name === param('schedule')))
-        throw new HttpError(
-          404,
-          `topic ${param('topic')} has no schedule ${param('schedule')}; it may have been deleted`,
-        );
-    }
-    const nextRun = await c.var.clients.admin.schedules.put({
-      ...{ topic: param('topic'), name: param('schedule'), ...times },
-      key: bytesFrom(key, keyEncoding, 'key') ?? undefined,
-      value: bytesFrom(value, valueEncoding, 'value') ?? undefined,
-    });
-    return { nextRunMs: nextRun.getTime() };
-  },
-};
-
-const deleteSchedule: Operation = {
-  id: 'deleteSchedule',
-  method: 'delete',
-  path: '/topics/{topic}/schedules/{schedule}',
-  rights: ['write topic'],
-  summary: 'Deletes a schedule. The records of its runs stay.',
-  run: async ({ c, param }) => {
-    if (!(await c.var.clients.admin.schedules.delete(param('topic'), param('schedule'))))
-      throw new HttpError(404, `topic ${param('topic')} has no schedule ${param('schedule')}`);
-  },
-};
-
 export const queueOperations: readonly Operation[] = [
-  listQueues,
-  describeQueues,
-  deleteQueue,
-  redrive,
-  listSchedules,
-  putSchedule,
-  deleteSchedule,
+  {
+    id: 'listQueues',
+    method: 'get',
+    path: '/queues',
+    rights: ['describe group', 'describe topic'],
+    isListing: true,
+    summary: 'Lists the queues: each share group with each of its topics.',
+    response: queues,
+    run: async ({ c }) => ({ queues: await c.var.clients.admin.queues.list() }),
+  },
+  {
+    id: 'describeQueues',
+    method: 'get',
+    path: '/queues/{queue}',
+    rights: ['describe group', 'describe topic'],
+    isListing: true,
+    summary: 'Describes the queues of the share group with this name. To pause them, set its config `share.paused`.',
+    response: queues,
+    run: async ({ c, param }) => ({ queues: await c.var.clients.admin.queues.describe(param('queue')) }),
+  },
+  {
+    id: 'deleteQueue',
+    method: 'delete',
+    path: '/queues/{queue}',
+    rights: ['delete group'],
+    summary:
+      'Deletes a queue without workers, and the topics that belong to it alone. Those need the permission to delete them too.',
+    response: members({
+      group: text(),
+      unfinishedJobs: integer(),
+      deletedTopics: list(text()),
+      keptTopics: list(members({ topic: text(), reason: text() })),
+    }),
+    run: async ({ c, param }) => {
+      const { workers: _none, ...deletion } = await c.var.clients.admin.queues.delete(param('queue'));
+      return deletion;
+    },
+  },
+  {
+    id: 'redrive',
+    method: 'post',
+    path: '/queues/{queue}/redrive',
+    rights: ['read group', 'read topic'],
+    summary: 'Gives dead jobs to their group again, with all attempts.',
+    body: members({
+      topic: text(),
+      'job?': text('Only this job: partition and offset, such as `0-42`, or its `customId`.'),
+    }),
+    response: members({ redriven: integer() }),
+    run: async ({ c, param, input }) => ({
+      redriven: await c.var.clients.admin.queues.redrive(param('queue'), input.topic, input.job),
+    }),
+  },
+  {
+    id: 'listSchedules',
+    method: 'get',
+    path: '/schedules',
+    rights: ['read topic'],
+    isListing: true,
+    summary: 'Lists the schedules.',
+    response: members({
+      schedules: list(
+        members({
+          ...{ topic: text(), name: text(), ...optionalParts, key: storedKey, value: storedValue, nextRunMs },
+          'lastRunMs?': integer('The planned time of the last run.'),
+        }),
+      ),
+    }),
+    run: async ({ c }) => ({ schedules: (await c.var.clients.admin.schedules.list()).map(scheduleJson) }),
+  },
+  {
+    id: 'putSchedule',
+    method: 'put',
+    path: '/topics/{topic}/schedules/{schedule}',
+    rights: ['write topic'],
+    summary: 'Creates or replaces a schedule, which writes this record at the planned times.',
+    query: { 'create?': flag('With false, a missing schedule is not created. That needs `read` too. Default: true.') },
+    body: members(timesAndRecord),
+    response: members({ nextRunMs }),
+    run: async ({ c, param, input: { key = null, keyEncoding, value = null, valueEncoding, ...times } }) => {
+      if (c.req.query('create') === 'false') {
+        const existing = await c.var.clients.admin.schedules.list(param('topic'));
+        if (!existing.some(({ name }) => name === param('schedule')))
+          throw new HttpError(
+            404,
+            `topic ${param('topic')} has no schedule ${param('schedule')}; it may have been deleted`,
+          );
+      }
+      const nextRun = await c.var.clients.admin.schedules.put({
+        ...{ topic: param('topic'), name: param('schedule'), ...times },
+        key: bytesFrom(key, keyEncoding, 'key') ?? undefined,
+        value: bytesFrom(value, valueEncoding, 'value') ?? undefined,
+      });
+      return { nextRunMs: nextRun.getTime() };
+    },
+  },
+  {
+    id: 'deleteSchedule',
+    method: 'delete',
+    path: '/topics/{topic}/schedules/{schedule}',
+    rights: ['write topic'],
+    summary: 'Deletes a schedule. The records of its runs stay.',
+    run: async ({ c, param }) => {
+      if (!(await c.var.clients.admin.schedules.delete(param('topic'), param('schedule'))))
+        throw new HttpError(404, `topic ${param('topic')} has no schedule ${param('schedule')}`);
+    },
+  },
 ];

@@ -24,38 +24,6 @@ const query = {
 /** Markers and aborted records move a position without ending a poll, so the end is checked this often. */
 export const pollMs = 50;
 
-const readRecords: Operation = {
-  id: 'readRecords',
-  method: 'get',
-  path: '/topics/{topic}/records',
-  rights: ['read topic'],
-  summary: 'Reads the records that exist, by default from the earliest. Those of a partition are in order.',
-  query: { ...query, 'limit?': integer('Default: 100.', 1, httpRecordsMax) },
-  response: members({
-    records: list(shownRecord),
-    cursor: text('Continues behind these records.'),
-    isAtEnd: flag('Whether no further record existed when the request began.'),
-    'missed?': missedShape,
-  }),
-  run: async (call) => {
-    const { clients, node, pages } = call.c.var;
-    const gaps = new Gaps();
-    const reader = clients.openReader(call.input.isolation ?? 'read_committed', gaps.add);
-    try {
-      const partitions = await partitionsOf(reader, call.param('topic'), call.input);
-      const beginning = await begin(reader, partitions, { ...call.input, fallback: 'earliest', gaps }, node);
-      return await pages.with(1, async () => {
-        const page = await readPage(reader, beginning, call);
-        // The consumer reads ahead. The next page reports a gap that the cursor has not passed.
-        const missed = gaps.take(({ partition, offset }) => offset < (beginning.next.get(partition) ?? 0));
-        return jsonBytes(missed.length === 0 ? page : { ...page, missed });
-      });
-    } finally {
-      await clients.closeReader(reader);
-    }
-  },
-};
-
 async function readPage(
   reader: Consumer,
   { partitions, next, ends, cursors }: Beginning,
@@ -110,38 +78,6 @@ function unreadableRefusal(
   const cursor = cursors.textOf(new Map(next).set(error.partition, error.endOffset));
   return new HttpError(422, `${error.message}. Over HTTP, skip it with the cursor in this error`, { more: { cursor } });
 }
-
-const followRecords: Operation = {
-  id: 'followRecords',
-  method: 'get',
-  path: '/topics/{topic}/events',
-  rights: ['read topic'],
-  summary:
-    'Follows a topic, by default from its end. Each record is an event whose id is a cursor, so `Last-Event-ID` resumes on any node. The first event is named `start`; one named `missed` has offsets that were deleted before they could be read; one named `failure` ends the stream.',
-  query,
-  response: shownRecord,
-  isStream: true,
-  run: async (call) => {
-    const { c, param, input } = call;
-    const gaps = new Gaps();
-    const reader = c.var.clients.openReader(input.isolation ?? 'read_committed', gaps.add);
-    const close = (): void => void c.var.clients.closeReader(reader);
-    c.env.incoming.ended.addEventListener('abort', close);
-    if (c.env.incoming.ended.aborted) close();
-    const cursor = c.req.header('last-event-id') ?? input.cursor;
-    const partitions = await partitionsOf(reader, param('topic'), input);
-    const start = { ...input, ...(cursor === undefined ? {} : { cursor }), fallback: 'latest', gaps } as const;
-    const events = eventsOf(reader, await begin(reader, partitions, start, c.var.node), call);
-    const body = new ReadableStream<Uint8Array>({
-      pull: async (controller) => {
-        const { value } = await events.next();
-        if (value === undefined || c.var.hasSessionEnded?.() === true) controller.close();
-        else controller.enqueue(value);
-      },
-    });
-    return c.body(body, 200, { 'content-type': 'text/event-stream', 'x-accel-buffering': 'no' });
-  },
-};
 
 /** Text of the stream that is written at once. */
 const chunkCharsMax = 64 * 1024;
@@ -200,4 +136,67 @@ async function* eventsOf(
   }
 }
 
-export const readOperations: readonly Operation[] = [readRecords, followRecords];
+export const readOperations: readonly Operation[] = [
+  {
+    id: 'readRecords',
+    method: 'get',
+    path: '/topics/{topic}/records',
+    rights: ['read topic'],
+    summary: 'Reads the records that exist, by default from the earliest. Those of a partition are in order.',
+    query: { ...query, 'limit?': integer('Default: 100.', 1, httpRecordsMax) },
+    response: members({
+      records: list(shownRecord),
+      cursor: text('Continues behind these records.'),
+      isAtEnd: flag('Whether no further record existed when the request began.'),
+      'missed?': missedShape,
+    }),
+    run: async (call) => {
+      const { clients, node, pages } = call.c.var;
+      const gaps = new Gaps();
+      const reader = clients.openReader(call.input.isolation ?? 'read_committed', gaps.add);
+      try {
+        const partitions = await partitionsOf(reader, call.param('topic'), call.input);
+        const beginning = await begin(reader, partitions, { ...call.input, fallback: 'earliest', gaps }, node);
+        return await pages.with(1, async () => {
+          const page = await readPage(reader, beginning, call);
+          // The consumer reads ahead. The next page reports a gap that the cursor has not passed.
+          const missed = gaps.take(({ partition, offset }) => offset < (beginning.next.get(partition) ?? 0));
+          return jsonBytes(missed.length === 0 ? page : { ...page, missed });
+        });
+      } finally {
+        await clients.closeReader(reader);
+      }
+    },
+  },
+  {
+    id: 'followRecords',
+    method: 'get',
+    path: '/topics/{topic}/events',
+    rights: ['read topic'],
+    summary:
+      'Follows a topic, by default from its end. Each record is an event whose id is a cursor, so `Last-Event-ID` resumes on any node. The first event is named `start`; one named `missed` has offsets that were deleted before they could be read; one named `failure` ends the stream.',
+    query,
+    response: shownRecord,
+    isStream: true,
+    run: async (call) => {
+      const { c, param, input } = call;
+      const gaps = new Gaps();
+      const reader = c.var.clients.openReader(input.isolation ?? 'read_committed', gaps.add);
+      const close = (): void => void c.var.clients.closeReader(reader);
+      c.env.incoming.ended.addEventListener('abort', close);
+      if (c.env.incoming.ended.aborted) close();
+      const cursor = c.req.header('last-event-id') ?? input.cursor;
+      const partitions = await partitionsOf(reader, param('topic'), input);
+      const start = { ...input, ...(cursor === undefined ? {} : { cursor }), fallback: 'latest', gaps } as const;
+      const events = eventsOf(reader, await begin(reader, partitions, start, c.var.node), call);
+      const body = new ReadableStream<Uint8Array>({
+        pull: async (controller) => {
+          const { value } = await events.next();
+          if (value === undefined || c.var.hasSessionEnded?.() === true) controller.close();
+          else controller.enqueue(value);
+        },
+      });
+      return c.body(body, 200, { 'content-type': 'text/event-stream', 'x-accel-buffering': 'no' });
+    },
+  },
+];

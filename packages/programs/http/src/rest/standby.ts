@@ -57,28 +57,27 @@ const site: Shape = members({
   unreportedNodeIds: list(integer(), 'The brokers that have not reported their files.'),
 });
 
-const describeStandby: Operation = {
-  id: 'describeStandby',
-  method: 'get',
-  path: '/standby',
-  rights: ['describe cluster'],
-  summary: 'Describes this site and its pair, as `ottla standby status` does.',
-  response: site,
-  run: async ({ c }) => siteOf(await c.var.clients.admin.standby.status()),
-};
-
-const switchSites: Operation = {
-  id: 'switchSites',
-  method: 'post',
-  path: '/standby/switch',
-  rights: ['alter cluster'],
-  summary:
-    'Makes this standby the primary without losing a write, as `ottla standby switch` does. Responds when this site is open.',
-  response: site,
-  run: async ({ c }) => siteOf(await c.var.clients.admin.standby.switchOver()),
-};
-
-export const standbyOperations: readonly Operation[] = [describeStandby, switchSites];
+export const standbyOperations: readonly Operation[] = [
+  {
+    id: 'describeStandby',
+    method: 'get',
+    path: '/standby',
+    rights: ['describe cluster'],
+    summary: 'Describes this site and its pair, as `ottla standby status` does.',
+    response: site,
+    run: async ({ c }) => siteOf(await c.var.clients.admin.standby.status()),
+  },
+  {
+    id: 'switchSites',
+    method: 'post',
+    path: '/standby/switch',
+    rights: ['alter cluster'],
+    summary:
+      'Makes this standby the primary without losing a write, as `ottla standby switch` does. Responds when this site is open.',
+    response: site,
+    run: async ({ c }) => siteOf(await c.var.clients.admin.standby.switchOver()),
+  },
+];
 
 function siteOf(status: StandbyStatus): RestResponse<'describeStandby'> {
   const { setAside, setAsideFiles, settings: _settings, tieredTopics: _tieredTopics, ...shown } = status;

@@ -17,65 +17,6 @@ const sizes = {
   'problem?': text('Why the last upload or download has failed.'),
 };
 
-const describeStorage: Operation = {
-  id: 'describeStorage',
-  method: 'get',
-  path: '/cluster/storage',
-  rights: ['describe cluster'],
-  summary: 'Describes the bucket, the backup, and how much of each topic is in each tier.',
-  query: { 'topic?': text('Also list the partitions of this topic.') },
-  response: members({
-    url: text('Empty if the node has no bucket.'),
-    backup: members({
-      enabled: flag(),
-      intervalMs: integer(),
-      'ageMs?': integer('Of the newest complete point.'),
-      'problem?': text('Why the last attempt at a point has failed, or what it waits for.'),
-      'damage?': text('The records that new points lack too, because their objects are lost.'),
-      'proofIntervalMs?': integer('After this time a node reads the whole backup again.'),
-      'whyNoProofs?': text('Why no node proves the points.'),
-      points: list(point, 'The complete points, the newest first.'),
-    }),
-    nodes: list(members({ id: integer(), 'problem?': text('Why it cannot use the bucket.') })),
-    topics: list(
-      members({ name: text(), tiered: flag('False: only backed up.'), partitions: integer(), ...sizes }),
-      'Partitions whose leader does not answer are missing.',
-    ),
-    partitions: list(
-      members({
-        partition: integer(),
-        startOffset: integer(),
-        localStartOffset: integer('Earlier records are only in the bucket.'),
-        uploadedEndOffset: integer(),
-        endOffset: integer(),
-        remoteSegments: integer(),
-        ...sizes,
-      }),
-    ),
-  }),
-  run: async ({ c, input }) => {
-    const { url, backup, nodes, partitions } = await c.var.clients.admin.storage.describe();
-    return {
-      url,
-      backup: {
-        ...backup,
-        points: backup.points.map(({ id, takenAt, name, provedAt, damage }) => ({
-          id,
-          timeMs: takenAt.getTime(),
-          name,
-          provedAtMs: provedAt?.getTime(),
-          damage,
-        })),
-      },
-      nodes: nodes.map(({ id, problem }) => ({ id, problem })),
-      topics: sumsOf(partitions),
-      partitions: partitions
-        .filter(({ topic }) => topic === input.topic)
-        .map(({ topic: _topic, tiered: _tiered, ...partition }) => partition),
-    };
-  },
-};
-
 interface TopicStorage {
   readonly name: string;
   readonly tiered: boolean;
@@ -99,4 +40,63 @@ function sumsOf(partitions: readonly PartitionStorage[]): TopicStorage[] {
   return [...sums.values()];
 }
 
-export const storageOperations: readonly Operation[] = [describeStorage];
+export const storageOperations: readonly Operation[] = [
+  {
+    id: 'describeStorage',
+    method: 'get',
+    path: '/cluster/storage',
+    rights: ['describe cluster'],
+    summary: 'Describes the bucket, the backup, and how much of each topic is in each tier.',
+    query: { 'topic?': text('Also list the partitions of this topic.') },
+    response: members({
+      url: text('Empty if the node has no bucket.'),
+      backup: members({
+        enabled: flag(),
+        intervalMs: integer(),
+        'ageMs?': integer('Of the newest complete point.'),
+        'problem?': text('Why the last attempt at a point has failed, or what it waits for.'),
+        'damage?': text('The records that new points lack too, because their objects are lost.'),
+        'proofIntervalMs?': integer('After this time a node reads the whole backup again.'),
+        'whyNoProofs?': text('Why no node proves the points.'),
+        points: list(point, 'The complete points, the newest first.'),
+      }),
+      nodes: list(members({ id: integer(), 'problem?': text('Why it cannot use the bucket.') })),
+      topics: list(
+        members({ name: text(), tiered: flag('False: only backed up.'), partitions: integer(), ...sizes }),
+        'Partitions whose leader does not answer are missing.',
+      ),
+      partitions: list(
+        members({
+          partition: integer(),
+          startOffset: integer(),
+          localStartOffset: integer('Earlier records are only in the bucket.'),
+          uploadedEndOffset: integer(),
+          endOffset: integer(),
+          remoteSegments: integer(),
+          ...sizes,
+        }),
+      ),
+    }),
+    run: async ({ c, input }) => {
+      const { url, backup, nodes, partitions } = await c.var.clients.admin.storage.describe();
+      return {
+        url,
+        backup: {
+          ...backup,
+          points: backup.points.map(({ id, takenAt, name, provedAt, damage }) => ({
+            id,
+            timeMs: takenAt.getTime(),
+            name,
+            provedAtMs: provedAt?.getTime(),
+            damage,
+          })),
+        },
+        nodes: nodes.map(({ id, problem }) => ({ id, problem })),
+        topics: sumsOf(partitions),
+        partitions: partitions
+          .filter(({ topic }) => topic === input.topic)
+          .map(({ topic: _topic, tiered: _tiered, ...partition }) => partition),
+      };
+    },
+  },
+];

@@ -14,20 +14,6 @@ const use = {
 };
 const incomplete = { 'incompleteBecause?': text('Why some may be missing.') };
 
-const listUses: Operation = {
-  id: 'listTopicUses',
-  method: 'get',
-  path: '/topics/{topic}/uses',
-  rights: ['describe topic'],
-  summary: 'Lists the queues, schedules, mirrors and applications that use a topic.',
-  response: members({ uses: list(members({ ...use, title: text('Such as `queue emails`.') })), ...incomplete }),
-  run: async ({ c, param }) => {
-    await mustExist(c.var.clients.admin, param('topic'));
-    const { uses, incompleteBecause } = await c.var.clients.admin.uses.list([param('topic')]);
-    return { uses: uses.map((one) => ({ ...one, title: titleOfUse(one) })), incompleteBecause };
-  },
-};
-
 const judgment = members({
   consequences: list(
     members({ use: members(use), message: text(), needsForce: flag('It destroys what this use owns.') }),
@@ -40,30 +26,6 @@ const judgment = members({
 function judgmentJson({ incompleteCode: _, ...found }: Judgment): RestResponse<'previewTopicOperation'> {
   return found;
 }
-
-const previewOperation: Operation = {
-  id: 'previewTopicOperation',
-  method: 'post',
-  path: '/topics/{topic}/consequences',
-  rights: ['describe topic'],
-  rightsNote: 'The `configure` operation also needs `describeConfigs`.',
-  summary: 'Says what an operation would do to the uses of a topic, and changes nothing.',
-  body: members({
-    kind: choice(['delete', 'replace', 'deleteRecords', 'addPartitions', 'configure']),
-    'configs?': configValues,
-    'isForKeep?': flag("The configs follow from a queue's `keep`, so consumer groups count too."),
-  }),
-  response: judgment,
-  run: async ({ c, param, input: { kind, configs = {}, isForKeep } }) => {
-    await mustExist(c.var.clients.admin, param('topic'));
-    // The age of `keep` has had a unit before the caller converted it.
-    const withoutUnit = isForKeep === true ? [] : retentionsWithoutUnit(Object.entries(configs));
-    const stored = storedConfigs(c.var.node, 'topic', configs);
-    if (kind === 'configure') await mustBeValid(c.var.clients.admin, param('topic'), stored);
-    const operation = kind === 'configure' ? { kind, configs: stored, isForKeep, withoutUnit } : { kind };
-    return judgmentJson(await c.var.clients.admin.uses.judge(param('topic'), [operation]));
-  },
-};
 
 type Owner = 'Group' | 'Node' | 'Cluster';
 
@@ -104,8 +66,42 @@ async function mustBeValid(admin: Admin, name: string, configs: Record<string, s
 }
 
 export const useOperations: readonly Operation[] = [
-  listUses,
-  previewOperation,
+  {
+    id: 'listTopicUses',
+    method: 'get',
+    path: '/topics/{topic}/uses',
+    rights: ['describe topic'],
+    summary: 'Lists the queues, schedules, mirrors and applications that use a topic.',
+    response: members({ uses: list(members({ ...use, title: text('Such as `queue emails`.') })), ...incomplete }),
+    run: async ({ c, param }) => {
+      await mustExist(c.var.clients.admin, param('topic'));
+      const { uses, incompleteBecause } = await c.var.clients.admin.uses.list([param('topic')]);
+      return { uses: uses.map((one) => ({ ...one, title: titleOfUse(one) })), incompleteBecause };
+    },
+  },
+  {
+    id: 'previewTopicOperation',
+    method: 'post',
+    path: '/topics/{topic}/consequences',
+    rights: ['describe topic'],
+    rightsNote: 'The `configure` operation also needs `describeConfigs`.',
+    summary: 'Says what an operation would do to the uses of a topic, and changes nothing.',
+    body: members({
+      kind: choice(['delete', 'replace', 'deleteRecords', 'addPartitions', 'configure']),
+      'configs?': configValues,
+      'isForKeep?': flag("The configs follow from a queue's `keep`, so consumer groups count too."),
+    }),
+    response: judgment,
+    run: async ({ c, param, input: { kind, configs = {}, isForKeep } }) => {
+      await mustExist(c.var.clients.admin, param('topic'));
+      // The age of `keep` has had a unit before the caller converted it.
+      const withoutUnit = isForKeep === true ? [] : retentionsWithoutUnit(Object.entries(configs));
+      const stored = storedConfigs(c.var.node, 'topic', configs);
+      if (kind === 'configure') await mustBeValid(c.var.clients.admin, param('topic'), stored);
+      const operation = kind === 'configure' ? { kind, configs: stored, isForKeep, withoutUnit } : { kind };
+      return judgmentJson(await c.var.clients.admin.uses.judge(param('topic'), [operation]));
+    },
+  },
   previewConfigs('Group', '/groups/{group}/consequences'),
   previewConfigs('Node', '/nodes/{node}/consequences'),
   previewConfigs('Cluster', '/cluster/consequences'),
