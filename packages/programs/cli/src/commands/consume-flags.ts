@@ -1,4 +1,5 @@
 import type { Consumer, TopicPartition } from '@ottla/consumer';
+import { Option } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
 import { UsageError } from '../usage-error.ts';
 import type { RegistryFlags } from './registry-flags.ts';
@@ -36,4 +37,14 @@ export async function chosenPartitions(
     throw new UsageError(`topic ${topic} has no partition ${missing}; it has the partitions 0 to ${all.length - 1}`);
   }
   return [...new Set(wanted)].map((partition) => ({ topic, partition }));
+}
+
+/** `--isolation-level`. */
+export function isolationLevelOption(): Option {
+  return new Option(
+    '--isolation-level <level>',
+    'read_uncommitted also prints the records of open and aborted transactions',
+  )
+    .choices(['read_committed', 'read_uncommitted'])
+    .default('read_committed');
 }

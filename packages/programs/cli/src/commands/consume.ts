@@ -2,7 +2,7 @@
 
 import { silentLogger } from '@ottla/base';
 import { Consumer, LastRecords } from '@ottla/consumer';
-import { type Command, InvalidArgumentError, Option } from 'commander';
+import { type Command, InvalidArgumentError } from 'commander';
 import { timeFrom } from '../input/time.ts';
 import { wholeNumber } from '../input/typed-values.ts';
 import { defaultFormat, type RecordFormat, recordFormat, recordJson } from '../output/format.ts';
@@ -13,7 +13,7 @@ import type { Decoding } from '../reading/decoding.ts';
 import { Reading } from '../reading/reading.ts';
 import { UsageError } from '../usage-error.ts';
 import { clientCommand, clientOptionsOf } from './client-options.ts';
-import { type ConsumeFlags, chosenPartitions, collectPartitions } from './consume-flags.ts';
+import { type ConsumeFlags, chosenPartitions, collectPartitions, isolationLevelOption } from './consume-flags.ts';
 import { consumeAsMember } from './consume-group.ts';
 import { registryOf, withRegistryFlag } from './registry-flags.ts';
 
@@ -53,14 +53,7 @@ export function addConsumeCommand(program: Command): void {
       '--time <when>',
       'start at the first record at or after this time: an ISO date (UTC when it has no time zone), milliseconds since 1970, or an age such as 2h',
     )
-    .addOption(
-      new Option(
-        '--isolation-level <level>',
-        'read_uncommitted also prints the records of open and aborted transactions',
-      )
-        .choices(['read_committed', 'read_uncommitted'])
-        .default('read_committed'),
-    )
+    .addOption(isolationLevelOption())
     .option('--exit-at-end', 'exit after reading the records that existed when the command started')
     .option('--max-messages <count>', 'stop after this many records', wholeNumber(1))
     .option(

@@ -1,7 +1,7 @@
 /** The steps in `ottla queue job`, and `ottla queue signal`. */
 import type { Admin, JobAdmin, JobStatus } from '@ottla/admin';
 import { messageOf, readJson, stringifyWithBigints } from '@ottla/base';
-import type { CancelRunOptions, StepClients, StepInfo, StepJobInfo } from '@ottla/queue';
+import type { CancelRunOptions, loadSteps, StepClients, StepInfo, StepJobInfo } from '@ottla/queue';
 import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientOptionsOf, counted, withAdmin } from './client-options.ts';
 
@@ -15,20 +15,14 @@ export type ShownSteps = Partial<Pick<StepJobInfo, 'steps' | 'version' | 'waitsI
   readonly stepsOmitted?: string;
 };
 
-const loadStepTools = async () => (await import('@ottla/queue')).loadSteps();
+type StepTask<Result> = (tools: Awaited<ReturnType<typeof loadSteps>>, clients: StepClients) => Promise<Result>;
 
 /** A user without the permission for the journal still sees the rest of the job. */
 export function stepsOf(flags: ClientFlags, queue: string, job: JobStatus): Promise<ShownSteps> {
-  return withAdmin(flags, (admin) =>
-    withClients(flags, admin, async (clients) => {
-      const { steps, version, waitsInSteps, unusedSignals } = await (await loadStepTools()).stepsOfJob(
-        clients,
-        queue,
-        job,
-      );
-      return { steps, version, waitsInSteps, ...(unusedSignals.length > 0 && { unusedSignals }) };
-    }),
-  ).catch((error: unknown) => ({ stepsOmitted: messageOf(error) }));
+  return withSteps(flags, async ({ stepsOfJob }, clients) => {
+    const { steps, version, waitsInSteps, unusedSignals } = await stepsOfJob(clients, queue, job);
+    return { steps, version, waitsInSteps, ...(unusedSignals.length > 0 && { unusedSignals }) };
+  }).catch((error: unknown) => ({ stepsOmitted: messageOf(error) }));
 }
 
 /** Resolves with false if the job has finished, or if there is none. */
@@ -40,7 +34,7 @@ export function sendSignal(
   flags: SignalFlags,
 ): Promise<boolean> {
   const signal = { name, value: flags.value === undefined ? undefined : parsedValue(flags.value), id: flags.id };
-  return withClients(flags, admin, async (clients) => (await loadStepTools()).signalJob(clients, queue, jobId, signal));
+  return withClients(flags, admin, ({ signalJob }, clients) => signalJob(clients, queue, jobId, signal));
 }
 
 /** Resolves with false if the state of the job does not allow the change. */
@@ -50,15 +44,12 @@ export function changeRun(
   id: string,
   flags: ClientFlags & Pick<CancelRunOptions, 'active' | 'cleanUp'>,
 ): Promise<boolean> {
-  return withAdmin(flags, (admin) =>
-    withClients(flags, admin, async (clients) => {
-      const { cancelJob, promoteJob } = await loadStepTools();
-      if (action === 'cancel') return cancelJob(clients, queue, id, flags);
-      const { wasDelayed, waitsInSteps } = await promoteJob(clients, queue, id);
-      if (waitsInSteps === undefined) return wasDelayed;
-      throw new Error(`job ${id} still waits for ${waitsInSteps}; promote ends only a delay or a backoff`);
-    }),
-  );
+  return withSteps(flags, async ({ cancelJob, promoteJob }, clients) => {
+    if (action === 'cancel') return cancelJob(clients, queue, id, flags);
+    const { wasDelayed, waitsInSteps } = await promoteJob(clients, queue, id);
+    if (waitsInSteps === undefined) return wasDelayed;
+    throw new Error(`job ${id} still waits for ${waitsInSteps}; promote ends only a delay or abackoff`);
+  });
 }
 
 /** Resolves with the number of jobs, without their children in other queues. */
@@ -67,16 +58,12 @@ export function drainRuns(
   flags: ClientFlags,
   options: NonNullable<Parameters<JobAdmin['drain']>[0]>,
 ): Promise<number> {
-  return withAdmin(flags, (admin) =>
-    withClients(flags, admin, async (clients) => (await loadStepTools()).drainJobs(clients, queue, options)),
-  );
+  return withSteps(flags, ({ drainJobs }, clients) => drainJobs(clients, queue, options));
 }
 
 /** Resolves with the number of jobs, without those that continue to wait in their steps. */
 export function promoteRuns(queue: string, flags: ClientFlags): Promise<number> {
-  return withAdmin(flags, (admin) =>
-    withClients(flags, admin, async (clients) => (await loadStepTools()).promoteJobs(clients, queue)),
-  );
+  return withSteps(flags, ({ promoteJobs }, clients) => promoteJobs(clients, queue));
 }
 
 function parsedValue(text: string): unknown {
@@ -87,15 +74,15 @@ function parsedValue(text: string): unknown {
   }
 }
 
-async function withClients<Result>(
-  flags: ClientFlags,
-  admin: Admin,
-  use: (clients: StepClients) => Promise<Result>,
-): Promise<Result> {
+function withSteps<Result>(flags: ClientFlags, use: StepTask<Result>): Promise<Result> {
+  return withAdmin(flags, (admin) => withClients(flags, admin, use));
+}
+
+async function withClients<Result>(flags: ClientFlags, admin: Admin, use: StepTask<Result>): Promise<Result> {
   const options = clientOptionsOf(flags);
   const producer = new (await import('@ottla/producer')).Producer(options);
   try {
-    return await use({ options, admin, producer });
+    return await use(await (await import('@ottla/queue')).loadSteps(), { options, admin, producer });
   } finally {
     await producer.close(0);
   }

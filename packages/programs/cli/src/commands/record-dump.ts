@@ -1,12 +1,14 @@
 /** `ottla record dump`: prints the records in a file of a data directory. */
+
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
 import { defaultFormat, type RecordFormat, recordFormat, recordJson } from '../output/format.ts';
 import { notice } from '../output/print.ts';
 import { writeOut } from '../output/standard-streams.ts';
 import { UsageError } from '../usage-error.ts';
 import { counted } from './client-options.ts';
+import { isolationLevelOption } from './consume-flags.ts';
 
 interface DumpFlags {
   readonly isolationLevel: 'read_committed' | 'read_uncommitted';
@@ -21,14 +23,7 @@ export function addRecordDumpCommand(record: Command): void {
     .description(
       'print the records in a log segment, or in a file that a replica has set aside; works without a running node',
     )
-    .addOption(
-      new Option(
-        '--isolation-level <level>',
-        'read_uncommitted also prints the records of open and aborted transactions',
-      )
-        .choices(['read_committed', 'read_uncommitted'])
-        .default('read_committed'),
-    )
+    .addOption(isolationLevelOption())
     .option(
       '--format <text>',
       `the output format, as in "ottla consume"; %t is the topic id (default: "${defaultFormat}")`,

@@ -1,11 +1,13 @@
 /** `ottla record`: prints the last record of a key or its history, and follows it. Its other commands have their own files. */
+
 import { ClosedError, type KeyedTopic, type KeyRecord, serdes } from '@ottla/keys';
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
 import { recordFormat, recordJson } from '../output/format.ts';
 import { notice } from '../output/print.ts';
 import { writeOut } from '../output/standard-streams.ts';
 import type { Decoding } from '../reading/decoding.ts';
+import { isolationLevelOption } from './consume-flags.ts';
 import { addRecordAppendCommand } from './record-append.ts';
 import { addRecordDumpCommand } from './record-dump.ts';
 import { type Bytes, type KeyFlags, keyBytes, keyCommand, lifeIdHelp, withKeyedTopic } from './record-key.ts';
@@ -47,14 +49,7 @@ export function addRecordCommands(program: Command): void {
 
 function withOutputFlags(command: Command): Command {
   return command
-    .addOption(
-      new Option(
-        '--isolation-level <level>',
-        'read_uncommitted also prints the records of open and aborted transactions',
-      )
-        .choices(['read_committed', 'read_uncommitted'])
-        .default('read_committed'),
-    )
+    .addOption(isolationLevelOption())
     .option(
       '--format <text>',
       `the output format, as in "ottla consume"; %o is the position (default: "${defaultFormat}")`,
