@@ -1,5 +1,6 @@
 export * from './assert.ts';
 export * from './budget.ts';
+export * from './count-while.ts';
 export * from './dead-letter-name.ts';
 export * as deadLetters from './dead-letters.ts';
 export * from './errors/compression-error.ts';
@@ -59,12 +60,7 @@ export * from './serial-queue.ts';
 export * from './set-newest.ts';
 export * from './settings/declaration.ts';
 export * from './settings/nearest-name.ts';
-export {
-  formatSetting,
-  type ParsedSetting,
-  parseSetting,
-  settingProblem,
-} from './settings/parse.ts';
+export { formatSetting, parseSetting } from './settings/parse.ts';
 export * from './settings/parse-typed.ts';
 export * from './settings/password-file.ts';
 export * from './settings/properties.ts';

@@ -20,3 +20,14 @@ export function joined(buffers: BufferPool, chunks: readonly Uint8Array[], bytes
   }
   return { bytes: bufferRef.bytes, bufferRef };
 }
+
+/** Copies the chunks into one new array, which shares its memory with nothing. */
+export function concatBytes(chunks: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
+  const bytes = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0));
+  let at = 0;
+  for (const chunk of chunks) {
+    bytes.set(chunk, at);
+    at += chunk.length;
+  }
+  return bytes;
+}

@@ -70,6 +70,14 @@ export interface Histogram<Label extends string = never> {
   with(labels: LabelValues<Label>): Distribution;
 }
 
+/** Declares a gauge with one value, which `read` computes at each scrape. The gauge is absent while that is undefined. */
+export function declareValue(metrics: Metrics, name: string, help: string, read: () => number | undefined): void {
+  metrics.reading({ name, help }, (report) => {
+    const value = read();
+    if (value !== undefined) report(value);
+  });
+}
+
 const nothing = (): void => undefined;
 const dropped = { add: nothing, set: nothing, observe: nothing, remove: nothing };
 

@@ -19,6 +19,17 @@ export function wait(timers: Pick<Timers, 'after'>, delayMs: number, signal?: Ca
   });
 }
 
+/** Waits for `work`, which must not reject, but at most `delayMs`. The work continues after that. */
+export function waitAtMost(timers: Pick<Timers, 'after'>, delayMs: number, work: Promise<unknown>): Promise<void> {
+  return new Promise((resolve) => {
+    const timer = timers.after(delayMs, resolve);
+    void work.then(() => {
+      timer.cancel();
+      resolve();
+    });
+  });
+}
+
 /** Resolves after the current turn of the event loop, so that long work lets other events in. */
 export function nextTurn(timers: Pick<Timers, 'soon'>): Promise<void> {
   return new Promise((resolve) => timers.soon(resolve));
