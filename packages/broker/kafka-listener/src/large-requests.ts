@@ -41,10 +41,6 @@ export class LargeRequests {
     return this.#heldBytes;
   }
 
-  get waiting(): number {
-    return this.#queuedRequests.length;
-  }
-
   /**
    * Calls `begin` when it is the request's turn. `bytes` count as used from then on. Returns a function that leaves the
    * queue.

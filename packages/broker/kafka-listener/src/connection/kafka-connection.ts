@@ -82,11 +82,6 @@ export class KafkaConnection implements ConnectionHandler, ResponseOwner {
     return this.#bytes.remote;
   }
 
-  /** Requests whose response is not written yet. */
-  get inFlight(): number {
-    return this.#responses.length;
-  }
-
   /** Whether responses that the client has not read yet hold response memory. */
   get holdsResponses(): boolean {
     return this.#responses.holdsResponses;

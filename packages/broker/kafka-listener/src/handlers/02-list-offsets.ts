@@ -7,33 +7,33 @@ import { ErrorCode } from '@ottla/base';
 import { type ListOffsetsRequest, type ListOffsetsResponseInput, listOffsetsApi } from '@ottla/kafka-protocol';
 import { topicNamed } from '@ottla/partitions';
 import type { ListOffsetResult, OffsetQuestion, OffsetsPartition } from '@ottla/services';
-import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
+import { type ApiHandler, defineHandler } from './handler.ts';
 
 export const listOffsetsHandler: ApiHandler = defineHandler(listOffsetsApi, {
   versions: [1, 11],
-  respond: listOffsets,
-});
 
-/** Each topic and each partition has one result. */
-async function listOffsets(call: KafkaCall, request: ListOffsetsRequest): Promise<ListOffsetsResponseInput> {
-  const isolation = request.isolationLevel === 1 ? 'readCommitted' : 'readUncommitted';
-  const questions = questionsOf(request);
-  const requested: OffsetsPartition[] = [];
-  for (const { name, item, isRepeated } of questions) {
-    const { partitionIndex: partition, currentLeaderEpoch, timestamp } = item;
-    const at = questionOf(timestamp, call.version);
-    if (at !== undefined && !isRepeated) requested.push({ topic: topicNamed(name), partition, currentLeaderEpoch, at });
-  }
-  const results = (await call.listener.services.offsets.listOffsets(call.caller, isolation, requested)).values();
-  const topics = new Map<string, ListOffsetsResponseInput['topics'][number]['partitions'][number][]>();
-  for (const { name, item, isRepeated } of questions) {
-    const { partitionIndex, timestamp } = item;
-    const isAsked = !isRepeated && questionOf(timestamp, call.version) !== undefined;
-    const result = (isAsked ? results.next().value : undefined) ?? (isRepeated ? askedTwice : unsupported);
-    topics.getOrInsert(name, []).push(response(call.version, partitionIndex, result));
-  }
-  return { topics: [...topics].map(([name, partitions]) => ({ name, partitions })) };
-}
+  /** Each topic and each partition has one result. */
+  async respond(call, request) {
+    const isolation = request.isolationLevel === 1 ? 'readCommitted' : 'readUncommitted';
+    const questions = questionsOf(request);
+    const requested: OffsetsPartition[] = [];
+    for (const { name, item, isRepeated } of questions) {
+      const { partitionIndex: partition, currentLeaderEpoch, timestamp } = item;
+      const at = questionOf(timestamp, call.version);
+      if (at !== undefined && !isRepeated)
+        requested.push({ topic: topicNamed(name), partition, currentLeaderEpoch, at });
+    }
+    const results = (await call.listener.services.offsets.listOffsets(call.caller, isolation, requested)).values();
+    const topics = new Map<string, ListOffsetsResponseInput['topics'][number]['partitions'][number][]>();
+    for (const { name, item, isRepeated } of questions) {
+      const { partitionIndex, timestamp } = item;
+      const isAsked = !isRepeated && questionOf(timestamp, call.version) !== undefined;
+      const result = (isAsked ? results.next().value : undefined) ?? (isRepeated ? askedTwice : unsupported);
+      topics.getOrInsert(name, []).push(response(call.version, partitionIndex, result));
+    }
+    return { topics: [...topics].map(([name, partitions]) => ({ name, partitions })) };
+  },
+});
 
 interface Question {
   readonly name: string;

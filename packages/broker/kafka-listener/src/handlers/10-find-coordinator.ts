@@ -3,36 +3,27 @@
  * is at the coordinator of the group, so the key type that Kafka's brokers use for it is refused.
  */
 import { ErrorCode } from '@ottla/base';
-import {
-  type FindCoordinatorRequest,
-  type FindCoordinatorResponseInput,
-  findCoordinatorApi,
-} from '@ottla/kafka-protocol';
+import { findCoordinatorApi } from '@ottla/kafka-protocol';
 import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 import { kafkaNodes } from './node-endpoints.ts';
 
 export const findCoordinatorHandler: ApiHandler = defineHandler(findCoordinatorApi, {
   versions: [0, 6],
-  respond: findCoordinators,
+  async respond(call, request) {
+    const keys = call.version >= 4 ? request.coordinatorKeys : [request.key];
+    const found = await Promise.all(keys.map((key) => findOne(call, request.keyType, key)));
+    if (call.version >= 4) return { coordinators: found };
+    const [first] = found;
+    if (first === undefined) return unknown('', ErrorCode.INVALID_REQUEST, 'The request has no key.');
+    const { key: _, ...coordinator } = first;
+    return coordinator;
+  },
 });
 
 /** The key type of groups. */
 const groupType = 0;
 /** The key type of transactions. */
 const transactionType = 1;
-
-async function findCoordinators(
-  call: KafkaCall,
-  request: FindCoordinatorRequest,
-): Promise<FindCoordinatorResponseInput> {
-  const keys = call.version >= 4 ? request.coordinatorKeys : [request.key];
-  const found = await Promise.all(keys.map((key) => findOne(call, request.keyType, key)));
-  if (call.version >= 4) return { coordinators: found };
-  const [first] = found;
-  if (first === undefined) return unknown('', ErrorCode.INVALID_REQUEST, 'The request has no key.');
-  const { key: _, ...coordinator } = first;
-  return coordinator;
-}
 
 async function findOne(call: KafkaCall, keyType: number, key: string) {
   if (keyType !== groupType && keyType !== transactionType) {

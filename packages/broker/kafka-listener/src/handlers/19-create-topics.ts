@@ -1,29 +1,25 @@
 /** CreateTopics (19), versions 2 to 7. The response is sent when the topics accept writes, or at the timeout. */
-import type { BrokerId, PartitionIndex } from '@ottla/base';
-import { ErrorCode, noTopicId, outcome } from '@ottla/base';
+import { type BrokerId, ErrorCode, noTopicId, outcome, type PartitionIndex } from '@ottla/base';
 import { type CreateTopicsRequest, type CreateTopicsResponseInput, createTopicsApi } from '@ottla/kafka-protocol';
 import { type CreatedTopic, type NewTopic, repeatedNames } from '@ottla/metadata-core';
-import { type ApiHandler, defineHandler, type KafkaCall, messageOrNull } from './handler.ts';
+import { type ApiHandler, defineHandler, errorFields, type KafkaCall } from './handler.ts';
 
 export const createTopicsHandler: ApiHandler = defineHandler(createTopicsApi, {
   versions: [2, 7],
   exclusive: true,
-  respond: createTopics,
+  async respond(call, request) {
+    const { validateOnly, timeoutMs } = request;
+    const twice = repeatedNames(request.topics);
+    const topics = request.topics.filter(({ name }) => !twice.has(name)).map(newTopic);
+    const created = await call.listener.services.topics.create(call.caller, { topics, validateOnly, timeoutMs });
+    return {
+      topics: [
+        ...created.map((topic, index) => result(call, topic, topics[index]?.configs)),
+        ...[...twice].map((name) => result(call, namedTwice(name), undefined)),
+      ],
+    };
+  },
 });
-
-async function createTopics(call: KafkaCall, request: CreateTopicsRequest): Promise<CreateTopicsResponseInput> {
-  const { validateOnly, timeoutMs } = request;
-  const twice = repeatedNames(request.topics);
-  const topics = request.topics.filter(({ name }) => !twice.has(name)).map(newTopic);
-  const created = await call.listener.services.topics.create(call.caller, { topics, validateOnly, timeoutMs });
-  return {
-    throttleTimeMs: 0,
-    topics: [
-      ...created.map((topic, index) => result(call, topic, topics[index]?.configs)),
-      ...[...twice].map((name) => result(call, namedTwice(name), undefined)),
-    ],
-  };
-}
 
 function newTopic(topic: CreateTopicsRequest['topics'][number]): NewTopic {
   return {
@@ -58,7 +54,7 @@ function result(
 ): CreateTopicsResponseInput['topics'][number] {
   const { version, caller, listener } = call;
   const { name, outcome: what, topicId, partitions, replicationFactor } = topic;
-  const base = { name, errorCode: what.code, errorMessage: messageOrNull(what) };
+  const base = { name, ...errorFields(what) };
   if (version < 5) return base;
   const isCreated = what.code === ErrorCode.NONE && own !== undefined;
   const described = isCreated ? listener.services.configs.ofNewTopic(caller, name, own) : [];

@@ -4,36 +4,30 @@
  */
 
 import { ErrorCode } from '@ottla/base';
-import {
-  type AddPartitionsToTxnRequest,
-  type AddPartitionsToTxnResponseInput,
-  addPartitionsToTxnApi,
-} from '@ottla/kafka-protocol';
+import { type AddPartitionsToTxnRequest, addPartitionsToTxnApi } from '@ottla/kafka-protocol';
 import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 import { fencedIn } from './transaction-errors.ts';
 
 export const addPartitionsToTxnHandler: ApiHandler = defineHandler(addPartitionsToTxnApi, {
   versions: [0, 5],
-  respond,
+  async respond(call, request) {
+    if (call.version >= 4) {
+      const results = request.transactions.map(async (transaction) => ({
+        transactionalId: transaction.transactionalId,
+        topicResults: await add(call, transaction),
+      }));
+      return { errorCode: ErrorCode.NONE, resultsByTransaction: await Promise.all(results) };
+    }
+    const resultsByTopicV3AndBelow = await add(call, {
+      transactionalId: request.v3AndBelowTransactionalId,
+      producerId: request.v3AndBelowProducerId,
+      producerEpoch: request.v3AndBelowProducerEpoch,
+      topics: request.v3AndBelowTopics,
+      verifyOnly: false,
+    });
+    return { resultsByTopicV3AndBelow };
+  },
 });
-
-async function respond(call: KafkaCall, request: AddPartitionsToTxnRequest): Promise<AddPartitionsToTxnResponseInput> {
-  if (call.version >= 4) {
-    const results = request.transactions.map(async (transaction) => ({
-      transactionalId: transaction.transactionalId,
-      topicResults: await add(call, transaction),
-    }));
-    return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, resultsByTransaction: await Promise.all(results) };
-  }
-  const resultsByTopicV3AndBelow = await add(call, {
-    transactionalId: request.v3AndBelowTransactionalId,
-    producerId: request.v3AndBelowProducerId,
-    producerEpoch: request.v3AndBelowProducerEpoch,
-    topics: request.v3AndBelowTopics,
-    verifyOnly: false,
-  });
-  return { throttleTimeMs: 0, resultsByTopicV3AndBelow };
-}
 
 async function add(call: KafkaCall, { topics, ...writer }: AddPartitionsToTxnRequest['transactions'][number]) {
   const partitions = topics.flatMap(({ name, partitions }) =>

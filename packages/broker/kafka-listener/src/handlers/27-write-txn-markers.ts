@@ -4,14 +4,15 @@
  */
 
 import { ErrorCode } from '@ottla/base';
-import { type WriteTxnMarkersRequest, type WriteTxnMarkersResponse, writeTxnMarkersApi } from '@ottla/kafka-protocol';
+import { type WriteTxnMarkersRequest, writeTxnMarkersApi } from '@ottla/kafka-protocol';
 import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 
-export const writeTxnMarkersHandler: ApiHandler = defineHandler(writeTxnMarkersApi, { versions: [1, 2], respond });
-
-async function respond(call: KafkaCall, request: WriteTxnMarkersRequest): Promise<WriteTxnMarkersResponse> {
-  return { markers: await Promise.all(request.markers.map((marker) => write(call, marker))) };
-}
+export const writeTxnMarkersHandler: ApiHandler = defineHandler(writeTxnMarkersApi, {
+  versions: [1, 2],
+  async respond(call, request) {
+    return { markers: await Promise.all(request.markers.map((marker) => write(call, marker))) };
+  },
+});
 
 async function write(call: KafkaCall, marker: WriteTxnMarkersRequest['markers'][number]) {
   const { producerId, producerEpoch, coordinatorEpoch, topics } = marker;

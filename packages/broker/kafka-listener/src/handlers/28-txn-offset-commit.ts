@@ -4,40 +4,41 @@
  */
 
 import { ErrorCode } from '@ottla/base';
-import { type TxnOffsetCommitRequest, type TxnOffsetCommitResponse, txnOffsetCommitApi } from '@ottla/kafka-protocol';
+import { txnOffsetCommitApi } from '@ottla/kafka-protocol';
 import { topicNamed } from '@ottla/partitions';
-import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
+import { type ApiHandler, defineHandler } from './handler.ts';
 import { abortableIn } from './transaction-errors.ts';
 
-export const txnOffsetCommitHandler: ApiHandler = defineHandler(txnOffsetCommitApi, { versions: [0, 5], respond });
-
-async function respond(call: KafkaCall, request: TxnOffsetCommitRequest): Promise<TxnOffsetCommitResponse> {
-  const { transactionalId, producerId, producerEpoch, groupId, memberId } = request;
-  const offsets = request.topics.flatMap(({ name, partitions }) => {
-    const topic = topicNamed(name);
-    return partitions.map(({ partitionIndex, committedOffset, committedLeaderEpoch, committedMetadata }) => ({
-      topic,
-      partition: partitionIndex,
-      offset: committedOffset,
-      leaderEpoch: committedLeaderEpoch,
-      metadata: committedMetadata ?? '',
+export const txnOffsetCommitHandler: ApiHandler = defineHandler(txnOffsetCommitApi, {
+  versions: [0, 5],
+  async respond(call, request) {
+    const { transactionalId, producerId, producerEpoch, groupId, memberId } = request;
+    const offsets = request.topics.flatMap(({ name, partitions }) => {
+      const topic = topicNamed(name);
+      return partitions.map(({ partitionIndex, committedOffset, committedLeaderEpoch, committedMetadata }) => ({
+        topic,
+        partition: partitionIndex,
+        offset: committedOffset,
+        leaderEpoch: committedLeaderEpoch,
+        metadata: committedMetadata ?? '',
+      }));
+    });
+    const result = await call.listener.services.transactions.commitOffsets(
+      call.caller,
+      { transactionalId, producerId, producerEpoch, verifyOnly: call.version < 5 },
+      { groupId, memberId, instanceId: request.groupInstanceId, generation: request.generationId, offsets },
+    );
+    const codes = (result.ok ? result.reply : offsets.map(() => result.outcome.code)).values();
+    const topics = request.topics.map(({ name, partitions }) => ({
+      name,
+      partitions: partitions.map(({ partitionIndex }) => ({
+        partitionIndex,
+        errorCode: inVersion(call.version, codes.next().value ?? ErrorCode.NONE),
+      })),
     }));
-  });
-  const result = await call.listener.services.transactions.commitOffsets(
-    call.caller,
-    { transactionalId, producerId, producerEpoch, verifyOnly: call.version < 5 },
-    { groupId, memberId, instanceId: request.groupInstanceId, generation: request.generationId, offsets },
-  );
-  const codes = (result.ok ? result.reply : offsets.map(() => result.outcome.code)).values();
-  const topics = request.topics.map(({ name, partitions }) => ({
-    name,
-    partitions: partitions.map(({ partitionIndex }) => ({
-      partitionIndex,
-      errorCode: inVersion(call.version, codes.next().value ?? ErrorCode.NONE),
-    })),
-  }));
-  return { throttleTimeMs: 0, topics };
-}
+    return { topics };
+  },
+});
 
 /** Replaces error codes that producers do not know: those of KIP-848 groups, and COORDINATOR_LOAD_IN_PROGRESS before version 2. */
 function inVersion(version: number, code: ErrorCode): ErrorCode {

@@ -14,7 +14,7 @@ import {
 import { ConfigSource } from '@ottla/metadata-core';
 import type { ConfigDescription, KnownDescriptions } from '@ottla/services';
 import { resourcesDescribedPerTurnMax } from '../limits.ts';
-import { type ApiHandler, defineHandler, type KafkaCall, messageOrNull } from './handler.ts';
+import { type ApiHandler, defineHandler, messageOrNull } from './handler.ts';
 
 type Result = DescribeConfigsResponseInput['results'][number];
 type Config = Result['configs'][number];
@@ -29,7 +29,36 @@ interface EncodedResponse {
 
 const api = { ...describeConfigsApi, encodeResponse };
 
-export const describeConfigsHandler: ApiHandler = defineHandler(api, { versions: [1, 4], respond: describeConfigs });
+export const describeConfigsHandler: ApiHandler = defineHandler(api, {
+  versions: [1, 4],
+  async respond(call, request) {
+    const { caller, listener, version } = call;
+    if (!request.resources.every(({ resourceType }) => resourceTypes.has(resourceType)))
+      return refusedOf(request, version);
+    const known: KnownDescriptions = new Map();
+    const encoded = new Map<readonly ConfigDescription[], Uint8Array>();
+    const results: EncodedResult[] = [];
+    for (let at = 0; at < request.resources.length; at += resourcesDescribedPerTurnMax) {
+      if (at > 0) await listener.nextTurn();
+      const requested = request.resources
+        .slice(at, at + resourcesDescribedPerTurnMax)
+        .map(({ resourceType: type, resourceName: name, configurationKeys }) => {
+          return { type, name, names: configurationKeys ?? undefined };
+        });
+      for (const { type, name, outcome, configs } of listener.services.configs.describe(caller, requested, known)) {
+        const bytes = encoded.getOrInsertComputed(configs, () =>
+          encodedConfigs(
+            configs.map((config) => configResult(version, request, config)),
+            version,
+          ),
+        );
+        const errorMessage = messageOrNull(outcome) ?? '';
+        results.push({ errorCode: outcome.code, errorMessage, resourceType: type, resourceName: name, configs: bytes });
+      }
+    }
+    return { throttleTimeMs: 0, results };
+  },
+});
 
 /** Kafka's codes of value types. */
 const configTypes: Readonly<Record<SettingKind, number>> = {
@@ -67,34 +96,6 @@ function refusedOf({ resources }: DescribeConfigsRequest, version: number): Enco
   const results = resources.map(({ resourceType, resourceName }) => {
     return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage, resourceType, resourceName, configs };
   });
-  return { throttleTimeMs: 0, results };
-}
-
-async function describeConfigs(call: KafkaCall, request: DescribeConfigsRequest): Promise<EncodedResponse> {
-  const { caller, listener, version } = call;
-  if (!request.resources.every(({ resourceType }) => resourceTypes.has(resourceType)))
-    return refusedOf(request, version);
-  const known: KnownDescriptions = new Map();
-  const encoded = new Map<readonly ConfigDescription[], Uint8Array>();
-  const results: EncodedResult[] = [];
-  for (let at = 0; at < request.resources.length; at += resourcesDescribedPerTurnMax) {
-    if (at > 0) await listener.nextTurn();
-    const requested = request.resources
-      .slice(at, at + resourcesDescribedPerTurnMax)
-      .map(({ resourceType: type, resourceName: name, configurationKeys }) => {
-        return { type, name, names: configurationKeys ?? undefined };
-      });
-    for (const { type, name, outcome, configs } of listener.services.configs.describe(caller, requested, known)) {
-      const bytes = encoded.getOrInsertComputed(configs, () =>
-        encodedConfigs(
-          configs.map((config) => configResult(version, request, config)),
-          version,
-        ),
-      );
-      const errorMessage = messageOrNull(outcome) ?? '';
-      results.push({ errorCode: outcome.code, errorMessage, resourceType: type, resourceName: name, configs: bytes });
-    }
-  }
   return { throttleTimeMs: 0, results };
 }
 

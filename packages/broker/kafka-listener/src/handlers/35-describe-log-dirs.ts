@@ -1,11 +1,6 @@
 /** DescribeLogDirs (35), versions 1 to 5: the log directory and its sizes. */
 import { ErrorCode } from '@ottla/base';
-import {
-  type DescribeLogDirsRequest,
-  type DescribeLogDirsResponseInput,
-  describeLogDirsApi,
-} from '@ottla/kafka-protocol';
-import type { LogDirectoryDescription } from '@ottla/services';
+import { type DescribeLogDirsRequest, describeLogDirsApi } from '@ottla/kafka-protocol';
 import { type ApiHandler, defineHandler } from './handler.ts';
 
 export const describeLogDirsHandler: ApiHandler = defineHandler(describeLogDirsApi, {
@@ -13,7 +8,24 @@ export const describeLogDirsHandler: ApiHandler = defineHandler(describeLogDirsA
   async respond(call, request) {
     const wanted = request.topics === null ? undefined : partitionsByTopic(request.topics);
     const directory = await call.listener.services.cluster.describeLogDirectory(call.caller, wanted);
-    return responseOf(call.version, directory);
+    const { error, path, topics, freeBytes, volumeBytes } = directory;
+    if (error === ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
+      return { ...(call.version < 3 ? {} : { errorCode: error }), results: [] };
+    const result = {
+      errorCode: error,
+      logDir: path,
+      topics: topics.map(({ name, partitions }) => ({
+        name,
+        partitions: partitions.map(({ index, sizeBytes, lagOffsets }) => ({
+          partitionIndex: index,
+          partitionSize: sizeBytes,
+          offsetLag: lagOffsets,
+          isFutureKey: false,
+        })),
+      })),
+    };
+    const results = [call.version < 4 ? result : { ...result, totalBytes: volumeBytes, usableBytes: freeBytes }];
+    return call.version < 3 ? { results } : { errorCode: error, results };
   },
 });
 
@@ -24,25 +36,4 @@ function partitionsByTopic(
   const wanted = new Map<string, readonly number[]>();
   for (const { topic, partitions } of topics) wanted.set(topic, [...(wanted.get(topic) ?? []), ...partitions]);
   return wanted;
-}
-
-function responseOf(version: number, directory: LogDirectoryDescription): DescribeLogDirsResponseInput {
-  const { error, path, topics, freeBytes, volumeBytes } = directory;
-  if (error === ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
-    return { throttleTimeMs: 0, ...(version < 3 ? {} : { errorCode: error }), results: [] };
-  const result = {
-    errorCode: error,
-    logDir: path,
-    topics: topics.map(({ name, partitions }) => ({
-      name,
-      partitions: partitions.map(({ index, sizeBytes, lagOffsets }) => ({
-        partitionIndex: index,
-        partitionSize: sizeBytes,
-        offsetLag: lagOffsets,
-        isFutureKey: false,
-      })),
-    })),
-  };
-  const results = [version < 4 ? result : { ...result, totalBytes: volumeBytes, usableBytes: freeBytes }];
-  return version < 3 ? { throttleTimeMs: 0, results } : { throttleTimeMs: 0, errorCode: error, results };
 }

@@ -5,11 +5,11 @@
 import { ErrorCode } from '@ottla/base';
 import {
   type CreateDelegationTokenRequest,
-  type CreateDelegationTokenResponse,
+  type CreateDelegationTokenResponseInput,
   createDelegationTokenApi,
   describeDelegationTokenApi,
   expireDelegationTokenApi,
-  type RenewDelegationTokenResponse,
+  type RenewDelegationTokenResponseInput,
   renewDelegationTokenApi,
 } from '@ottla/kafka-protocol';
 import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
@@ -20,18 +20,18 @@ export const delegationTokenHandlers: readonly ApiHandler[] = [
   defineHandler(expireDelegationTokenApi, { versions: [1, 2], respond: refusal }),
   defineHandler(describeDelegationTokenApi, {
     versions: [1, 3],
-    respond: (call) => ({ errorCode: refusal(call).errorCode, tokens: [], throttleTimeMs: 0 }),
+    respond: (call) => ({ errorCode: refusal(call).errorCode, tokens: [] }),
   }),
 ];
 
 /** Kafka tells only a client that has logged in that tokens are disabled. */
-function refusal({ caller }: KafkaCall): RenewDelegationTokenResponse {
+function refusal({ caller }: KafkaCall): RenewDelegationTokenResponseInput {
   return caller.principal.kind === 'anonymous'
-    ? { errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, expiryTimestampMs: -1, throttleTimeMs: 0 }
-    : { errorCode: ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED, expiryTimestampMs: 0, throttleTimeMs: 0 };
+    ? { errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, expiryTimestampMs: -1 }
+    : { errorCode: ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED, expiryTimestampMs: 0 };
 }
 
-function refusedCreation(call: KafkaCall, request: CreateDelegationTokenRequest): CreateDelegationTokenResponse {
+function refusedCreation(call: KafkaCall, request: CreateDelegationTokenRequest): CreateDelegationTokenResponseInput {
   const refused = refusal(call);
   const requester = call.caller.principal.name;
   const owner = request.ownerPrincipalName ?? '';

@@ -7,7 +7,7 @@ export const deleteGroupsHandler: ApiHandler = defineHandler(deleteGroupsApi, {
   exclusive: true,
   async respond(call, { groupsNames }) {
     const deletions = [...new Set(groupsNames)].map((groupId) => deleteOne(call, groupId));
-    return { throttleTimeMs: 0, results: await Promise.all(deletions) };
+    return { results: await Promise.all(deletions) };
   },
 });
 

@@ -3,16 +3,29 @@
  * (type 1).
  */
 import { ErrorCode } from '@ottla/base';
-import { type ElectLeadersRequest, type ElectLeadersResponseInput, electLeadersApi } from '@ottla/kafka-protocol';
+import { type ElectLeadersResponseInput, electLeadersApi } from '@ottla/kafka-protocol';
 import type { ElectLeaders } from '@ottla/metadata-core';
 import type { PartitionResults } from '@ottla/services';
-import { type ApiHandler, defineHandler, type KafkaCall, messageOrNull } from './handler.ts';
+import { type ApiHandler, defineHandler, errorFields } from './handler.ts';
 import { byTopic } from './partition-topics.ts';
 
 export const electLeadersHandler: ApiHandler = defineHandler(electLeadersApi, {
   versions: [0, 2],
   exclusive: true,
-  respond: elect,
+  async respond(call, request) {
+    const election = elections.get(call.version === 0 ? 0 : request.electionType);
+    if (election === undefined) return responseOf(call.version, ErrorCode.INVALID_REQUEST, []);
+    const partitions = request.topicPartitions?.flatMap(({ topic, partitions: all }) =>
+      all.map((partition) => ({ topic, partition })),
+    );
+    const elected = await call.listener.services.replicas.electLeaders(call.caller, { election, partitions });
+    if (!elected.ok) {
+      // Version 0 has no error of the whole response.
+      const refused = (partitions ?? []).map((partition) => ({ ...partition, outcome: elected.outcome }));
+      return responseOf(call.version, elected.outcome.code, refused);
+    }
+    return responseOf(call.version, ErrorCode.NONE, elected.reply);
+  },
 });
 
 const elections: ReadonlyMap<number, ElectLeaders['election']> = new Map([
@@ -20,30 +33,13 @@ const elections: ReadonlyMap<number, ElectLeaders['election']> = new Map([
   [1, 'unclean'],
 ]);
 
-async function elect(call: KafkaCall, request: ElectLeadersRequest): Promise<ElectLeadersResponseInput> {
-  const election = elections.get(call.version === 0 ? 0 : request.electionType);
-  if (election === undefined) return responseOf(call.version, ErrorCode.INVALID_REQUEST, []);
-  const partitions = request.topicPartitions?.flatMap(({ topic, partitions: all }) =>
-    all.map((partition) => ({ topic, partition })),
-  );
-  const elected = await call.listener.services.replicas.electLeaders(call.caller, { election, partitions });
-  if (!elected.ok) {
-    // Version 0 has no error of the whole response.
-    const refused = (partitions ?? []).map((partition) => ({ ...partition, outcome: elected.outcome }));
-    return responseOf(call.version, elected.outcome.code, refused);
-  }
-  return responseOf(call.version, ErrorCode.NONE, elected.reply);
-}
-
 function responseOf(version: number, errorCode: ErrorCode, results: PartitionResults): ElectLeadersResponseInput {
   const replicaElectionResults = byTopic(results).map(([topic, partitions]) => ({
     topic,
     partitionResult: partitions.map(({ partition: partitionId, outcome }) => ({
       partitionId,
-      errorCode: outcome.code,
-      errorMessage: messageOrNull(outcome),
+      ...errorFields(outcome),
     })),
   }));
-  const base = { throttleTimeMs: 0, replicaElectionResults };
-  return version === 0 ? base : { ...base, errorCode };
+  return version === 0 ? { replicaElectionResults } : { replicaElectionResults, errorCode };
 }

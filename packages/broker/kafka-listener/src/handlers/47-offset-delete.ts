@@ -1,6 +1,6 @@
 /** OffsetDelete (47), version 0: deletes committed offsets of topics that the group does not subscribe to. */
 import { ErrorCode } from '@ottla/base';
-import { type OffsetDeleteRequest, type OffsetDeleteResponse, offsetDeleteApi } from '@ottla/kafka-protocol';
+import { type OffsetDeleteRequest, type OffsetDeleteResponseInput, offsetDeleteApi } from '@ottla/kafka-protocol';
 import { topicNamed } from '@ottla/partitions';
 import { type ApiHandler, defineHandler } from './handler.ts';
 
@@ -16,14 +16,14 @@ export const offsetDeleteHandler: ApiHandler = defineHandler(offsetDeleteApi, {
     const cancel = call.listener.services.groupOffsets.delete(call.caller, deletion, (result) =>
       call.resume(() => {
         if (result.ok) respond(responseOf(request, result.reply));
-        else respond({ throttleTimeMs: 0, errorCode: result.outcome.code, topics: [] });
+        else respond({ errorCode: result.outcome.code, topics: [] });
       }),
     );
     call.whenGone(cancel);
   },
 });
 
-function responseOf(request: OffsetDeleteRequest, codes: readonly ErrorCode[]): OffsetDeleteResponse {
+function responseOf(request: OffsetDeleteRequest, codes: readonly ErrorCode[]): OffsetDeleteResponseInput {
   const inOrder = codes.values();
   const topics = request.topics.map(({ name, partitions }) => ({
     name,
@@ -32,5 +32,5 @@ function responseOf(request: OffsetDeleteRequest, codes: readonly ErrorCode[]): 
       errorCode: inOrder.next().value ?? ErrorCode.NONE,
     })),
   }));
-  return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, topics };
+  return { errorCode: ErrorCode.NONE, topics };
 }

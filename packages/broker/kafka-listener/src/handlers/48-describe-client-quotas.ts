@@ -2,24 +2,21 @@
 import { ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
 import {
   type DescribeClientQuotasRequest,
-  type DescribeClientQuotasResponse,
+  type DescribeClientQuotasResponseInput,
   describeClientQuotasApi,
 } from '@ottla/kafka-protocol';
 import type { ClientQuota, QuotaCondition } from '@ottla/metadata-core';
-import { type ApiHandler, defineHandler, messageOrNull } from './handler.ts';
+import { type ApiHandler, defineHandler, errorFields } from './handler.ts';
 
 export const describeClientQuotasHandler: ApiHandler = defineHandler(describeClientQuotasApi, {
   versions: [0, 1],
-  handle(call, request, respond) {
+  respond(call, request) {
     const conditions = conditionsOf(request);
     const all = 'code' in conditions ? [] : conditions.all;
     const found = call.listener.services.quotas.describe(call.caller, all, request.strict);
-    if (!found.ok) respond(refused(found.outcome));
-    else if ('code' in conditions) respond(refused(conditions));
-    else {
-      const entries = conditions.ofAddresses ? [] : found.reply.map(entryOf);
-      respond({ throttleTimeMs: 0, errorCode: 0, errorMessage: '', entries });
-    }
+    if (!found.ok) return refused(found.outcome);
+    if ('code' in conditions) return refused(conditions);
+    return { errorCode: 0, errorMessage: '', entries: conditions.ofAddresses ? [] : found.reply.map(entryOf) };
   },
 });
 
@@ -30,8 +27,8 @@ const matchExact = 0;
 const matchDefault = 1;
 const matchAny = 2;
 
-function refused(why: ProtocolOutcome): DescribeClientQuotasResponse {
-  return { throttleTimeMs: 0, errorCode: why.code, errorMessage: messageOrNull(why), entries: null };
+function refused(why: ProtocolOutcome): DescribeClientQuotasResponseInput {
+  return { ...errorFields(why), entries: null };
 }
 
 interface Conditions {
@@ -62,7 +59,7 @@ function conditionsOf({ components }: DescribeClientQuotasRequest): Conditions |
   return { all, ofAddresses };
 }
 
-function entryOf({ entity, limits }: ClientQuota): NonNullable<DescribeClientQuotasResponse['entries']>[number] {
+function entryOf({ entity, limits }: ClientQuota): NonNullable<DescribeClientQuotasResponseInput['entries']>[number] {
   const parts = [
     { entityType: 'client-id', entityName: entity.clientId },
     { entityType: 'user', entityName: entity.user },

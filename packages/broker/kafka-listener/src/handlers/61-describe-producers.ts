@@ -2,7 +2,6 @@
 
 import { describeError, ErrorCode } from '@ottla/base';
 import { type DescribeProducersResponseInput, describeProducersApi } from '@ottla/kafka-protocol';
-import type { ProducerDescription } from '@ottla/log';
 import { topicNameProblem } from '@ottla/metadata-core';
 import { topicNamed } from '@ottla/partitions';
 import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
@@ -10,7 +9,6 @@ import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 export const describeProducersHandler: ApiHandler = defineHandler(describeProducersApi, {
   versions: [0, 0],
   respond: (call, request) => ({
-    throttleTimeMs: 0,
     topics: request.topics.map(({ name, partitionIndexes }) => ({
       name,
       partitions: partitionIndexes.map((index) => partitionResponse(call, name, index)),
@@ -27,20 +25,10 @@ function partitionResponse(
   const { error, producers: found } = producers.describeProducers(call.caller, topicNamed(topic), partitionIndex);
   const errorCode = topicNameProblem(topic) === undefined ? error : ErrorCode.INVALID_TOPIC_EXCEPTION;
   const errorMessage = errorCode === 0 ? null : describeError(errorCode).sentence;
-  return { partitionIndex, errorCode, errorMessage, activeProducers: found.map(producerState) };
-}
-
-function producerState(
-  producer: ProducerDescription,
-): DescribeProducersResponseInput['topics'][number]['partitions'][number]['activeProducers'][number] {
-  const { producerId, producerEpoch, lastSequence, lastTimestampMs, coordinatorEpoch, transactionStartOffset } =
-    producer;
-  return {
-    producerId,
-    producerEpoch,
-    lastSequence,
+  const activeProducers = found.map(({ lastTimestampMs, transactionStartOffset, ...producer }) => ({
+    ...producer,
     lastTimestamp: lastTimestampMs,
-    coordinatorEpoch,
     currentTxnStartOffset: transactionStartOffset,
-  };
+  }));
+  return { partitionIndex, errorCode, errorMessage, activeProducers };
 }

@@ -1,22 +1,16 @@
 /** DescribeTransactions (65), version 0: the state of transactional ids that this broker coordinates. */
 
 import { ErrorCode } from '@ottla/base';
-import {
-  type DescribeTransactionsRequest,
-  type DescribeTransactionsResponse,
-  describeTransactionsApi,
-} from '@ottla/kafka-protocol';
+import { describeTransactionsApi } from '@ottla/kafka-protocol';
 import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 
 export const describeTransactionsHandler: ApiHandler = defineHandler(describeTransactionsApi, {
   versions: [0, 0],
-  respond,
+  async respond(call, request) {
+    const states = request.transactionalIds.map((transactionalId) => describe(call, transactionalId));
+    return { transactionStates: await Promise.all(states) };
+  },
 });
-
-async function respond(call: KafkaCall, request: DescribeTransactionsRequest): Promise<DescribeTransactionsResponse> {
-  const states = request.transactionalIds.map((transactionalId) => describe(call, transactionalId));
-  return { throttleTimeMs: 0, transactionStates: await Promise.all(states) };
-}
 
 async function describe(call: KafkaCall, transactionalId: string) {
   const result = await call.listener.services.transactionAdmin.describe(call.caller, transactionalId);

@@ -10,16 +10,13 @@ import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
 
 export const listTransactionsHandler: ApiHandler = defineHandler(listTransactionsApi, {
   versions: [0, 2],
-  handle(call, request, respond) {
-    const refusal = { throttleTimeMs: 0, unknownStateFilters: [], transactionStates: [] };
+  respond(call, request) {
+    const refusal = { unknownStateFilters: [], transactionStates: [] };
     const result = call.listener.services.transactionAdmin.list(call.caller);
     const listed = result.ok ? filtered(call, request, result.reply) : undefined;
-    if (listed === undefined) {
-      respond({ ...refusal, errorCode: result.ok ? ErrorCode.INVALID_REGULAR_EXPRESSION : result.outcome.code });
-      return;
-    }
-    respond({
-      throttleTimeMs: 0,
+    if (listed === undefined)
+      return { ...refusal, errorCode: result.ok ? ErrorCode.INVALID_REGULAR_EXPRESSION : result.outcome.code };
+    return {
       errorCode: ErrorCode.NONE,
       unknownStateFilters: request.stateFilters.filter((name) => !stateNames.has(name)),
       transactionStates: listed.map(({ transactionalId, producerId, state }) => ({
@@ -27,7 +24,7 @@ export const listTransactionsHandler: ApiHandler = defineHandler(listTransaction
         producerId,
         transactionState: state,
       })),
-    });
+    };
   },
 });
 

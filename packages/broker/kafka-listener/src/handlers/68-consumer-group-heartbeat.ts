@@ -26,7 +26,7 @@ function refused(
   errorCode: ErrorCode,
   errorMessage: string = describeError(errorCode).sentence,
 ): ConsumerGroupHeartbeatResponseInput {
-  return { throttleTimeMs: 0, errorCode, errorMessage, memberEpoch: 0, heartbeatIntervalMs: 0 };
+  return { errorCode, errorMessage, memberEpoch: 0, heartbeatIntervalMs: 0 };
 }
 
 /** Kafka treats an empty group id as an invalid request here. */

@@ -20,7 +20,7 @@ export const consumerGroupDescribeHandler: ApiHandler = defineHandler(consumerGr
             authorizedOperations: groups.authorizedOperations(call.caller, groupId),
           });
       });
-    respond({ throttleTimeMs: 0, groups: described });
+    respond({ groups: described });
   },
 });
 

@@ -3,36 +3,29 @@
  * are not supported.
  */
 import { ErrorCode } from '@ottla/base';
-import {
-  type ListConfigResourcesRequest,
-  type ListConfigResourcesResponseInput,
-  listConfigResourcesApi,
-} from '@ottla/kafka-protocol';
+import { listConfigResourcesApi } from '@ottla/kafka-protocol';
 import { ConfigResourceType } from '@ottla/metadata-core';
-import { type ApiHandler, defineHandler, type KafkaCall } from './handler.ts';
+import { type ApiHandler, defineHandler } from './handler.ts';
 
 export const listConfigResourcesHandler: ApiHandler = defineHandler(listConfigResourcesApi, {
   versions: [0, 1],
-  respond: list,
+  respond(call, request) {
+    const found = call.listener.services.configs.resources(call.caller);
+    if (!found.ok) return { errorCode: found.outcome.code, configResources: [] };
+    if (call.version === 0) return { errorCode: ErrorCode.NONE, configResources: [] };
+    const { resourceTypes } = request;
+    if (resourceTypes.some((type) => !knownTypes.has(type)))
+      return { errorCode: ErrorCode.UNSUPPORTED_VERSION, configResources: [] };
+    const wanted = resourceTypes.length === 0 ? knownTypes : new Set(resourceTypes);
+    return {
+      errorCode: ErrorCode.NONE,
+      configResources: found.reply
+        .filter(({ type }) => wanted.has(type))
+        .map(({ type, name }) => ({ resourceType: type, resourceName: name })),
+    };
+  },
 });
 
 /** Broker loggers and client metrics: Kafka lists these types, but they do not exist here. */
 const typesWithoutResources: readonly number[] = [8, 16];
 const knownTypes: ReadonlySet<number> = new Set([...Object.values(ConfigResourceType), ...typesWithoutResources]);
-
-function list(call: KafkaCall, request: ListConfigResourcesRequest): ListConfigResourcesResponseInput {
-  const found = call.listener.services.configs.resources(call.caller);
-  if (!found.ok) return { throttleTimeMs: 0, errorCode: found.outcome.code, configResources: [] };
-  if (call.version === 0) return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, configResources: [] };
-  const { resourceTypes } = request;
-  if (resourceTypes.some((type) => !knownTypes.has(type)))
-    return { throttleTimeMs: 0, errorCode: ErrorCode.UNSUPPORTED_VERSION, configResources: [] };
-  const wanted = resourceTypes.length === 0 ? knownTypes : new Set(resourceTypes);
-  return {
-    throttleTimeMs: 0,
-    errorCode: ErrorCode.NONE,
-    configResources: found.reply
-      .filter(({ type }) => wanted.has(type))
-      .map(({ type, name }) => ({ resourceType: type, resourceName: name })),
-  };
-}

@@ -42,7 +42,6 @@ function problemOf(request: ShareFetchRequest): ProtocolOutcome | undefined {
 
 function refused({ code, message }: ProtocolOutcome): ShareFetchResponseInput {
   return {
-    throttleTimeMs: 0,
     errorCode: code,
     errorMessage: message,
     acquisitionLockTimeoutMs: 0,
@@ -161,7 +160,6 @@ function responseOf(
     }),
   }));
   return {
-    throttleTimeMs: 0,
     errorCode: ErrorCode.NONE,
     errorMessage: null,
     acquisitionLockTimeoutMs: call.listener.services.queues.rulesOf(groupId).lockMs,

@@ -12,7 +12,7 @@ export const shareAcknowledgeHandler: ApiHandler = defineHandler(shareAcknowledg
   handle(call, request, respond) {
     const { services, shareSessions } = call.listener;
     const session = request.shareSessionEpoch === 0 ? cannotOpen : sessionOf(call, request);
-    const empty = { throttleTimeMs: 0, acquisitionLockTimeoutMs: 0, responses: [], nodeEndpoints: [] };
+    const empty = { acquisitionLockTimeoutMs: 0, responses: [], nodeEndpoints: [] };
     if ('code' in session) {
       respond({ ...empty, errorCode: session.code, errorMessage: session.message });
       return;

@@ -1,5 +1,13 @@
 /** The contract between the Kafka listener and the handler of each API, and `defineHandler`, which builds a handler. */
-import type { BufferRef, NamedListener, NetworkAddress, SecurityProtocol, Timers, TlsServer } from '@ottla/base';
+import type {
+  BufferRef,
+  NamedListener,
+  NetworkAddress,
+  ProtocolOutcome,
+  SecurityProtocol,
+  Timers,
+  TlsServer,
+} from '@ottla/base';
 import type { Reader, Writer } from '@ottla/kafka-protocol';
 import type { Caller } from '@ottla/login';
 import type { BrokerServices } from '@ottla/services';
@@ -222,4 +230,9 @@ export function respondLater<Response>(
 /** The message of an outcome in the protocol's form: null on success. */
 export function messageOrNull(result: { readonly code: number; readonly message: string }): string | null {
   return result.code === 0 ? null : result.message;
+}
+
+/** The two fields in which most responses report an outcome. */
+export function errorFields(result: ProtocolOutcome): { errorCode: number; errorMessage: string | null } {
+  return { errorCode: result.code, errorMessage: messageOrNull(result) };
 }

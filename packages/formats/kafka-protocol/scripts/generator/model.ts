@@ -88,6 +88,8 @@ export function taggedFields(struct: Struct): readonly Field[] {
 
 /** Whether a writer may leave the field out: it has a declared default, or some version lacks it. */
 export function isOptional(field: Field, struct: Struct): boolean {
+  // The listener sets the throttle time of all responses, so handlers leave it out.
+  if (field.name === 'throttleTimeMs') return true;
   return field.default !== undefined || field.tag !== undefined || !covers(field.versions, struct.live);
 }
 

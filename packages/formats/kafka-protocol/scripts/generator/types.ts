@@ -1,6 +1,16 @@
 /** What a field is in TypeScript: its type, its default, the calls that read and write it, its smallest size. */
 import type { Field, Versions } from '../../src/schema/notation.ts';
-import { covers, intersect, isEmpty, type Model, nullableRange, plainFields, rangeOf, type Struct } from './model.ts';
+import {
+  covers,
+  intersect,
+  isEmpty,
+  isOptional,
+  type Model,
+  nullableRange,
+  plainFields,
+  rangeOf,
+  type Struct,
+} from './model.ts';
 
 const numbers = new Map([
   ['int8', 1],
@@ -30,8 +40,7 @@ function elementType(field: Field, model: Model, suffix = ''): string {
 export function needsInput(struct: Struct, model: Model): boolean {
   return struct.fields.some((field) => {
     const below = model.structOf(field);
-    const left = field.default !== undefined || field.tag !== undefined || !covers(field.versions, struct.live);
-    return left || field.type === 'records' || (below !== undefined && needsInput(below, model));
+    return isOptional(field, struct) || field.type === 'records' || (below !== undefined && needsInput(below, model));
   });
 }
 

@@ -109,6 +109,12 @@ export interface AlterReplicaLogDirsResponse {
   readonly results: readonly AlterReplicaLogDirsResponseAlterReplicaLogDirTopicResult[];
 }
 
+/** AlterReplicaLogDirsResponse as it may be given to the encoder. */
+export interface AlterReplicaLogDirsResponseInput {
+  readonly throttleTimeMs?: number | undefined;
+  readonly results: readonly AlterReplicaLogDirsResponseAlterReplicaLogDirTopicResult[];
+}
+
 export interface AlterReplicaLogDirsResponseAlterReplicaLogDirTopicResult {
   readonly topicName: string;
   readonly partitions: readonly AlterReplicaLogDirsResponseAlterReplicaLogDirPartitionResult[];
@@ -130,7 +136,7 @@ export function decodeAlterReplicaLogDirsResponse(r: Reader, v: number): AlterRe
 }
 
 /** Writes a AlterReplicaLogDirsResponse in version `v`; throws ProtocolError when that version cannot carry the value. */
-export function encodeAlterReplicaLogDirsResponse(w: Writer, o: AlterReplicaLogDirsResponse, v: number): void {
+export function encodeAlterReplicaLogDirsResponse(w: Writer, o: AlterReplicaLogDirsResponseInput, v: number): void {
   checkVersion('AlterReplicaLogDirsResponse', v, versionsOfAlterReplicaLogDirsResponse);
   writeAlterReplicaLogDirsResponse(w, o, v);
 }
@@ -171,9 +177,9 @@ function readAlterReplicaLogDirsResponseAlterReplicaLogDirPartitionResult(
   return o;
 }
 
-function writeAlterReplicaLogDirsResponse(w: Writer, o: AlterReplicaLogDirsResponse, v: number): void {
+function writeAlterReplicaLogDirsResponse(w: Writer, o: AlterReplicaLogDirsResponseInput, v: number): void {
   const f = v >= 2;
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.array(f, o.results, writeAlterReplicaLogDirsResponseAlterReplicaLogDirTopicResult, v);
   if (f) w.uvarint(0);
 }
@@ -272,7 +278,7 @@ export interface DescribeLogDirsResponse {
 
 /** DescribeLogDirsResponse as it may be given to the encoder. */
 export interface DescribeLogDirsResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly errorCode?: number | undefined;
   readonly results: readonly DescribeLogDirsResponseResultInput[];
 }
@@ -372,7 +378,7 @@ function readDescribeLogDirsResponsePartition(r: Reader, v: number): DescribeLog
 
 function writeDescribeLogDirsResponse(w: Writer, o: DescribeLogDirsResponseInput, v: number): void {
   const f = v >= 2;
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   if (v >= 3) w.int16(o.errorCode ?? 0);
   w.array(f, o.results, writeDescribeLogDirsResponseResult, v);
   if (f) w.uvarint(0);
@@ -788,7 +794,7 @@ export interface UpdateFeaturesResponse {
 
 /** UpdateFeaturesResponse as it may be given to the encoder. */
 export interface UpdateFeaturesResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly errorCode: number;
   readonly errorMessage: string | null;
   readonly results?: readonly UpdateFeaturesResponseUpdatableFeatureResult[] | undefined;
@@ -841,7 +847,7 @@ function readUpdateFeaturesResponseUpdatableFeatureResult(
 }
 
 function writeUpdateFeaturesResponse(w: Writer, o: UpdateFeaturesResponseInput, v: number): void {
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.int16(o.errorCode);
   w.nullableString(true, o.errorMessage);
   if (v <= 1) w.array(true, o.results ?? noElements, writeUpdateFeaturesResponseUpdatableFeatureResult, v);
@@ -922,7 +928,7 @@ export interface DescribeClusterResponse {
 
 /** DescribeClusterResponse as it may be given to the encoder. */
 export interface DescribeClusterResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly errorCode: number;
   readonly errorMessage?: string | null | undefined;
   readonly endpointType?: number | undefined;
@@ -992,7 +998,7 @@ function readDescribeClusterResponseBroker(r: Reader, v: number): DescribeCluste
 }
 
 function writeDescribeClusterResponse(w: Writer, o: DescribeClusterResponseInput, v: number): void {
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.int16(o.errorCode);
   w.nullableString(true, o.errorMessage ?? null);
   if (v >= 1) w.int8(o.endpointType ?? 1);
@@ -1054,6 +1060,13 @@ export interface UnregisterBrokerResponse {
   readonly errorMessage: string | null;
 }
 
+/** UnregisterBrokerResponse as it may be given to the encoder. */
+export interface UnregisterBrokerResponseInput {
+  readonly throttleTimeMs?: number | undefined;
+  readonly errorCode: number;
+  readonly errorMessage: string | null;
+}
+
 const versionsOfUnregisterBrokerResponse = [0, 0] as const;
 
 /** Reads a UnregisterBrokerResponse of version `v`; throws ProtocolError. */
@@ -1065,7 +1078,7 @@ export function decodeUnregisterBrokerResponse(r: Reader, v: number): Unregister
 }
 
 /** Writes a UnregisterBrokerResponse in version `v`; throws ProtocolError when that version cannot carry the value. */
-export function encodeUnregisterBrokerResponse(w: Writer, o: UnregisterBrokerResponse, v: number): void {
+export function encodeUnregisterBrokerResponse(w: Writer, o: UnregisterBrokerResponseInput, v: number): void {
   checkVersion('UnregisterBrokerResponse', v, versionsOfUnregisterBrokerResponse);
   writeUnregisterBrokerResponse(w, o, v);
 }
@@ -1080,8 +1093,8 @@ function readUnregisterBrokerResponse(r: Reader, _v: number): UnregisterBrokerRe
   return o;
 }
 
-function writeUnregisterBrokerResponse(w: Writer, o: UnregisterBrokerResponse, _v: number): void {
-  w.int32(o.throttleTimeMs);
+function writeUnregisterBrokerResponse(w: Writer, o: UnregisterBrokerResponseInput, _v: number): void {
+  w.int32(o.throttleTimeMs ?? 0);
   w.int16(o.errorCode);
   w.nullableString(true, o.errorMessage);
   w.uvarint(0);
@@ -1176,6 +1189,13 @@ export interface AddRaftVoterResponse {
   readonly errorMessage: string | null;
 }
 
+/** AddRaftVoterResponse as it may be given to the encoder. */
+export interface AddRaftVoterResponseInput {
+  readonly throttleTimeMs?: number | undefined;
+  readonly errorCode: number;
+  readonly errorMessage: string | null;
+}
+
 const versionsOfAddRaftVoterResponse = [0, 1] as const;
 
 /** Reads a AddRaftVoterResponse of version `v`; throws ProtocolError. */
@@ -1187,7 +1207,7 @@ export function decodeAddRaftVoterResponse(r: Reader, v: number): AddRaftVoterRe
 }
 
 /** Writes a AddRaftVoterResponse in version `v`; throws ProtocolError when that version cannot carry the value. */
-export function encodeAddRaftVoterResponse(w: Writer, o: AddRaftVoterResponse, v: number): void {
+export function encodeAddRaftVoterResponse(w: Writer, o: AddRaftVoterResponseInput, v: number): void {
   checkVersion('AddRaftVoterResponse', v, versionsOfAddRaftVoterResponse);
   writeAddRaftVoterResponse(w, o, v);
 }
@@ -1202,8 +1222,8 @@ function readAddRaftVoterResponse(r: Reader, _v: number): AddRaftVoterResponse {
   return o;
 }
 
-function writeAddRaftVoterResponse(w: Writer, o: AddRaftVoterResponse, _v: number): void {
-  w.int32(o.throttleTimeMs);
+function writeAddRaftVoterResponse(w: Writer, o: AddRaftVoterResponseInput, _v: number): void {
+  w.int32(o.throttleTimeMs ?? 0);
   w.int16(o.errorCode);
   w.nullableString(true, o.errorMessage);
   w.uvarint(0);
@@ -1254,6 +1274,13 @@ export interface RemoveRaftVoterResponse {
   readonly errorMessage: string | null;
 }
 
+/** RemoveRaftVoterResponse as it may be given to the encoder. */
+export interface RemoveRaftVoterResponseInput {
+  readonly throttleTimeMs?: number | undefined;
+  readonly errorCode: number;
+  readonly errorMessage: string | null;
+}
+
 const versionsOfRemoveRaftVoterResponse = [0, 0] as const;
 
 /** Reads a RemoveRaftVoterResponse of version `v`; throws ProtocolError. */
@@ -1265,7 +1292,7 @@ export function decodeRemoveRaftVoterResponse(r: Reader, v: number): RemoveRaftV
 }
 
 /** Writes a RemoveRaftVoterResponse in version `v`; throws ProtocolError when that version cannot carry the value. */
-export function encodeRemoveRaftVoterResponse(w: Writer, o: RemoveRaftVoterResponse, v: number): void {
+export function encodeRemoveRaftVoterResponse(w: Writer, o: RemoveRaftVoterResponseInput, v: number): void {
   checkVersion('RemoveRaftVoterResponse', v, versionsOfRemoveRaftVoterResponse);
   writeRemoveRaftVoterResponse(w, o, v);
 }
@@ -1280,8 +1307,8 @@ function readRemoveRaftVoterResponse(r: Reader, _v: number): RemoveRaftVoterResp
   return o;
 }
 
-function writeRemoveRaftVoterResponse(w: Writer, o: RemoveRaftVoterResponse, _v: number): void {
-  w.int32(o.throttleTimeMs);
+function writeRemoveRaftVoterResponse(w: Writer, o: RemoveRaftVoterResponseInput, _v: number): void {
+  w.int32(o.throttleTimeMs ?? 0);
   w.int16(o.errorCode);
   w.nullableString(true, o.errorMessage);
   w.uvarint(0);
@@ -1292,7 +1319,7 @@ export const alterReplicaLogDirsApi: ApiDescriptor<
   AlterReplicaLogDirsRequest,
   AlterReplicaLogDirsRequest,
   AlterReplicaLogDirsResponse,
-  AlterReplicaLogDirsResponse
+  AlterReplicaLogDirsResponseInput
 > = {
   key: 34,
   decodeRequest: decodeAlterReplicaLogDirsRequest,
@@ -1362,7 +1389,7 @@ export const unregisterBrokerApi: ApiDescriptor<
   UnregisterBrokerRequest,
   UnregisterBrokerRequest,
   UnregisterBrokerResponse,
-  UnregisterBrokerResponse
+  UnregisterBrokerResponseInput
 > = {
   key: 64,
   decodeRequest: decodeUnregisterBrokerRequest,
@@ -1376,7 +1403,7 @@ export const addRaftVoterApi: ApiDescriptor<
   AddRaftVoterRequest,
   AddRaftVoterRequestInput,
   AddRaftVoterResponse,
-  AddRaftVoterResponse
+  AddRaftVoterResponseInput
 > = {
   key: 80,
   decodeRequest: decodeAddRaftVoterRequest,
@@ -1390,7 +1417,7 @@ export const removeRaftVoterApi: ApiDescriptor<
   RemoveRaftVoterRequest,
   RemoveRaftVoterRequest,
   RemoveRaftVoterResponse,
-  RemoveRaftVoterResponse
+  RemoveRaftVoterResponseInput
 > = {
   key: 81,
   decodeRequest: decodeRemoveRaftVoterRequest,

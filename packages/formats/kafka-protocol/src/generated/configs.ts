@@ -96,7 +96,7 @@ export interface DescribeConfigsResponse {
 
 /** DescribeConfigsResponse as it may be given to the encoder. */
 export interface DescribeConfigsResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly results: readonly DescribeConfigsResponseResultInput[];
 }
 
@@ -212,7 +212,7 @@ function readDescribeConfigsResponseSynonym(r: Reader, v: number): DescribeConfi
 
 function writeDescribeConfigsResponse(w: Writer, o: DescribeConfigsResponseInput, v: number): void {
   const f = v >= 4;
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.array(f, o.results, writeDescribeConfigsResponseResult, v);
   if (f) w.uvarint(0);
 }
@@ -342,6 +342,12 @@ export interface AlterConfigsResponse {
   readonly responses: readonly AlterConfigsResponseResourceResponse[];
 }
 
+/** AlterConfigsResponse as it may be given to the encoder. */
+export interface AlterConfigsResponseInput {
+  readonly throttleTimeMs?: number | undefined;
+  readonly responses: readonly AlterConfigsResponseResourceResponse[];
+}
+
 export interface AlterConfigsResponseResourceResponse {
   readonly errorCode: number;
   readonly errorMessage: string | null;
@@ -360,7 +366,7 @@ export function decodeAlterConfigsResponse(r: Reader, v: number): AlterConfigsRe
 }
 
 /** Writes a AlterConfigsResponse in version `v`; throws ProtocolError when that version cannot carry the value. */
-export function encodeAlterConfigsResponse(w: Writer, o: AlterConfigsResponse, v: number): void {
+export function encodeAlterConfigsResponse(w: Writer, o: AlterConfigsResponseInput, v: number): void {
   checkVersion('AlterConfigsResponse', v, versionsOfAlterConfigsResponse);
   writeAlterConfigsResponse(w, o, v);
 }
@@ -387,9 +393,9 @@ function readAlterConfigsResponseResourceResponse(r: Reader, v: number): AlterCo
   return o;
 }
 
-function writeAlterConfigsResponse(w: Writer, o: AlterConfigsResponse, v: number): void {
+function writeAlterConfigsResponse(w: Writer, o: AlterConfigsResponseInput, v: number): void {
   const f = v >= 2;
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.array(f, o.responses, writeAlterConfigsResponseResourceResponse, v);
   if (f) w.uvarint(0);
 }
@@ -514,6 +520,12 @@ export interface IncrementalAlterConfigsResponse {
   readonly responses: readonly IncrementalAlterConfigsResponseAlterConfigsResourceResponse[];
 }
 
+/** IncrementalAlterConfigsResponse as it may be given to the encoder. */
+export interface IncrementalAlterConfigsResponseInput {
+  readonly throttleTimeMs?: number | undefined;
+  readonly responses: readonly IncrementalAlterConfigsResponseAlterConfigsResourceResponse[];
+}
+
 export interface IncrementalAlterConfigsResponseAlterConfigsResourceResponse {
   readonly errorCode: number;
   readonly errorMessage: string | null;
@@ -532,7 +544,11 @@ export function decodeIncrementalAlterConfigsResponse(r: Reader, v: number): Inc
 }
 
 /** Writes a IncrementalAlterConfigsResponse in version `v`; throws ProtocolError when that version cannot carry the value. */
-export function encodeIncrementalAlterConfigsResponse(w: Writer, o: IncrementalAlterConfigsResponse, v: number): void {
+export function encodeIncrementalAlterConfigsResponse(
+  w: Writer,
+  o: IncrementalAlterConfigsResponseInput,
+  v: number,
+): void {
   checkVersion('IncrementalAlterConfigsResponse', v, versionsOfIncrementalAlterConfigsResponse);
   writeIncrementalAlterConfigsResponse(w, o, v);
 }
@@ -562,9 +578,9 @@ function readIncrementalAlterConfigsResponseAlterConfigsResourceResponse(
   return o;
 }
 
-function writeIncrementalAlterConfigsResponse(w: Writer, o: IncrementalAlterConfigsResponse, v: number): void {
+function writeIncrementalAlterConfigsResponse(w: Writer, o: IncrementalAlterConfigsResponseInput, v: number): void {
   const f = v >= 1;
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.array(f, o.responses, writeIncrementalAlterConfigsResponseAlterConfigsResourceResponse, v);
   if (f) w.uvarint(0);
 }
@@ -656,6 +672,14 @@ export interface DescribeClientQuotasResponse {
   readonly entries: readonly DescribeClientQuotasResponseEntryData[] | null;
 }
 
+/** DescribeClientQuotasResponse as it may be given to the encoder. */
+export interface DescribeClientQuotasResponseInput {
+  readonly throttleTimeMs?: number | undefined;
+  readonly errorCode: number;
+  readonly errorMessage: string | null;
+  readonly entries: readonly DescribeClientQuotasResponseEntryData[] | null;
+}
+
 export interface DescribeClientQuotasResponseEntryData {
   readonly entity: readonly DescribeClientQuotasResponseEntityData[];
   readonly values: readonly DescribeClientQuotasResponseValueData[];
@@ -682,7 +706,7 @@ export function decodeDescribeClientQuotasResponse(r: Reader, v: number): Descri
 }
 
 /** Writes a DescribeClientQuotasResponse in version `v`; throws ProtocolError when that version cannot carry the value. */
-export function encodeDescribeClientQuotasResponse(w: Writer, o: DescribeClientQuotasResponse, v: number): void {
+export function encodeDescribeClientQuotasResponse(w: Writer, o: DescribeClientQuotasResponseInput, v: number): void {
   checkVersion('DescribeClientQuotasResponse', v, versionsOfDescribeClientQuotasResponse);
   writeDescribeClientQuotasResponse(w, o, v);
 }
@@ -729,9 +753,9 @@ function readDescribeClientQuotasResponseEntityData(r: Reader, v: number): Descr
   return o;
 }
 
-function writeDescribeClientQuotasResponse(w: Writer, o: DescribeClientQuotasResponse, v: number): void {
+function writeDescribeClientQuotasResponse(w: Writer, o: DescribeClientQuotasResponseInput, v: number): void {
   const f = v >= 1;
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.int16(o.errorCode);
   w.nullableString(f, o.errorMessage);
   w.nullableArray(f, o.entries, writeDescribeClientQuotasResponseEntryData, v);
@@ -883,6 +907,12 @@ export interface AlterClientQuotasResponse {
   readonly entries: readonly AlterClientQuotasResponseEntryData[];
 }
 
+/** AlterClientQuotasResponse as it may be given to the encoder. */
+export interface AlterClientQuotasResponseInput {
+  readonly throttleTimeMs?: number | undefined;
+  readonly entries: readonly AlterClientQuotasResponseEntryData[];
+}
+
 export interface AlterClientQuotasResponseEntryData {
   readonly errorCode: number;
   readonly errorMessage: string | null;
@@ -905,7 +935,7 @@ export function decodeAlterClientQuotasResponse(r: Reader, v: number): AlterClie
 }
 
 /** Writes a AlterClientQuotasResponse in version `v`; throws ProtocolError when that version cannot carry the value. */
-export function encodeAlterClientQuotasResponse(w: Writer, o: AlterClientQuotasResponse, v: number): void {
+export function encodeAlterClientQuotasResponse(w: Writer, o: AlterClientQuotasResponseInput, v: number): void {
   checkVersion('AlterClientQuotasResponse', v, versionsOfAlterClientQuotasResponse);
   writeAlterClientQuotasResponse(w, o, v);
 }
@@ -941,9 +971,9 @@ function readAlterClientQuotasResponseEntityData(r: Reader, v: number): AlterCli
   return o;
 }
 
-function writeAlterClientQuotasResponse(w: Writer, o: AlterClientQuotasResponse, v: number): void {
+function writeAlterClientQuotasResponse(w: Writer, o: AlterClientQuotasResponseInput, v: number): void {
   const f = v >= 1;
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.array(f, o.entries, writeAlterClientQuotasResponseEntryData, v);
   if (f) w.uvarint(0);
 }
@@ -1011,7 +1041,7 @@ export interface ListConfigResourcesResponse {
 
 /** ListConfigResourcesResponse as it may be given to the encoder. */
 export interface ListConfigResourcesResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly errorCode: number;
   readonly configResources: readonly ListConfigResourcesResponseConfigResourceInput[];
 }
@@ -1065,7 +1095,7 @@ function readListConfigResourcesResponseConfigResource(
 }
 
 function writeListConfigResourcesResponse(w: Writer, o: ListConfigResourcesResponseInput, v: number): void {
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.int16(o.errorCode);
   w.array(true, o.configResources, writeListConfigResourcesResponseConfigResource, v);
   w.uvarint(0);
@@ -1100,7 +1130,7 @@ export const alterConfigsApi: ApiDescriptor<
   AlterConfigsRequest,
   AlterConfigsRequest,
   AlterConfigsResponse,
-  AlterConfigsResponse
+  AlterConfigsResponseInput
 > = {
   key: 33,
   decodeRequest: decodeAlterConfigsRequest,
@@ -1114,7 +1144,7 @@ export const incrementalAlterConfigsApi: ApiDescriptor<
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsResponse,
-  IncrementalAlterConfigsResponse
+  IncrementalAlterConfigsResponseInput
 > = {
   key: 44,
   decodeRequest: decodeIncrementalAlterConfigsRequest,
@@ -1128,7 +1158,7 @@ export const describeClientQuotasApi: ApiDescriptor<
   DescribeClientQuotasRequest,
   DescribeClientQuotasRequest,
   DescribeClientQuotasResponse,
-  DescribeClientQuotasResponse
+  DescribeClientQuotasResponseInput
 > = {
   key: 48,
   decodeRequest: decodeDescribeClientQuotasRequest,
@@ -1142,7 +1172,7 @@ export const alterClientQuotasApi: ApiDescriptor<
   AlterClientQuotasRequest,
   AlterClientQuotasRequest,
   AlterClientQuotasResponse,
-  AlterClientQuotasResponse
+  AlterClientQuotasResponseInput
 > = {
   key: 49,
   decodeRequest: decodeAlterClientQuotasRequest,

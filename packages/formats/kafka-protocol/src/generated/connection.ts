@@ -439,6 +439,19 @@ export interface GetTelemetrySubscriptionsResponse {
   readonly requestedMetrics: readonly string[];
 }
 
+/** GetTelemetrySubscriptionsResponse as it may be given to the encoder. */
+export interface GetTelemetrySubscriptionsResponseInput {
+  readonly throttleTimeMs?: number | undefined;
+  readonly errorCode: number;
+  readonly clientInstanceId: string;
+  readonly subscriptionId: number;
+  readonly acceptedCompressionTypes: readonly number[];
+  readonly pushIntervalMs: number;
+  readonly telemetryMaxBytes: number;
+  readonly deltaTemporality: boolean;
+  readonly requestedMetrics: readonly string[];
+}
+
 const versionsOfGetTelemetrySubscriptionsResponse = [0, 0] as const;
 
 /** Reads a GetTelemetrySubscriptionsResponse of version `v`; throws ProtocolError. */
@@ -452,7 +465,7 @@ export function decodeGetTelemetrySubscriptionsResponse(r: Reader, v: number): G
 /** Writes a GetTelemetrySubscriptionsResponse in version `v`; throws ProtocolError when that version cannot carry the value. */
 export function encodeGetTelemetrySubscriptionsResponse(
   w: Writer,
-  o: GetTelemetrySubscriptionsResponse,
+  o: GetTelemetrySubscriptionsResponseInput,
   v: number,
 ): void {
   checkVersion('GetTelemetrySubscriptionsResponse', v, versionsOfGetTelemetrySubscriptionsResponse);
@@ -475,8 +488,8 @@ function readGetTelemetrySubscriptionsResponse(r: Reader, v: number): GetTelemet
   return o;
 }
 
-function writeGetTelemetrySubscriptionsResponse(w: Writer, o: GetTelemetrySubscriptionsResponse, v: number): void {
-  w.int32(o.throttleTimeMs);
+function writeGetTelemetrySubscriptionsResponse(w: Writer, o: GetTelemetrySubscriptionsResponseInput, v: number): void {
+  w.int32(o.throttleTimeMs ?? 0);
   w.int16(o.errorCode);
   w.uuid(o.clientInstanceId);
   w.int32(o.subscriptionId);
@@ -538,6 +551,12 @@ export interface PushTelemetryResponse {
   readonly errorCode: number;
 }
 
+/** PushTelemetryResponse as it may be given to the encoder. */
+export interface PushTelemetryResponseInput {
+  readonly throttleTimeMs?: number | undefined;
+  readonly errorCode: number;
+}
+
 const versionsOfPushTelemetryResponse = [0, 0] as const;
 
 /** Reads a PushTelemetryResponse of version `v`; throws ProtocolError. */
@@ -549,7 +568,7 @@ export function decodePushTelemetryResponse(r: Reader, v: number): PushTelemetry
 }
 
 /** Writes a PushTelemetryResponse in version `v`; throws ProtocolError when that version cannot carry the value. */
-export function encodePushTelemetryResponse(w: Writer, o: PushTelemetryResponse, v: number): void {
+export function encodePushTelemetryResponse(w: Writer, o: PushTelemetryResponseInput, v: number): void {
   checkVersion('PushTelemetryResponse', v, versionsOfPushTelemetryResponse);
   writePushTelemetryResponse(w, o, v);
 }
@@ -563,8 +582,8 @@ function readPushTelemetryResponse(r: Reader, _v: number): PushTelemetryResponse
   return o;
 }
 
-function writePushTelemetryResponse(w: Writer, o: PushTelemetryResponse, _v: number): void {
-  w.int32(o.throttleTimeMs);
+function writePushTelemetryResponse(w: Writer, o: PushTelemetryResponseInput, _v: number): void {
+  w.int32(o.throttleTimeMs ?? 0);
   w.int16(o.errorCode);
   w.uvarint(0);
 }
@@ -616,7 +635,7 @@ export const getTelemetrySubscriptionsApi: ApiDescriptor<
   GetTelemetrySubscriptionsRequest,
   GetTelemetrySubscriptionsRequest,
   GetTelemetrySubscriptionsResponse,
-  GetTelemetrySubscriptionsResponse
+  GetTelemetrySubscriptionsResponseInput
 > = {
   key: 71,
   decodeRequest: decodeGetTelemetrySubscriptionsRequest,
@@ -630,7 +649,7 @@ export const pushTelemetryApi: ApiDescriptor<
   PushTelemetryRequest,
   PushTelemetryRequest,
   PushTelemetryResponse,
-  PushTelemetryResponse
+  PushTelemetryResponseInput
 > = {
   key: 72,
   decodeRequest: decodePushTelemetryRequest,

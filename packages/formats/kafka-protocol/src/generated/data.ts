@@ -682,7 +682,7 @@ export interface FetchResponse {
 
 /** FetchResponse as it may be given to the encoder. */
 export interface FetchResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly errorCode?: number | undefined;
   readonly sessionId?: number | undefined;
   readonly responses: readonly FetchResponseFetchableTopicResponseInput[];
@@ -903,7 +903,7 @@ function readFetchResponseEpochEndOffset(r: Reader, _v: number): FetchResponseEp
 
 function writeFetchResponse(w: Writer, o: FetchResponseInput, v: number): void {
   const f = v >= 12;
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   if (v >= 7) w.int16(o.errorCode ?? 0);
   if (v >= 7) w.int32(o.sessionId ?? 0);
   else if (o.sessionId !== undefined && o.sessionId !== 0) throw unrepresentable('FetchResponse.sessionId', v);
@@ -1624,6 +1624,12 @@ export interface DeleteRecordsResponse {
   readonly topics: readonly DeleteRecordsResponseTopicResult[];
 }
 
+/** DeleteRecordsResponse as it may be given to the encoder. */
+export interface DeleteRecordsResponseInput {
+  readonly throttleTimeMs?: number | undefined;
+  readonly topics: readonly DeleteRecordsResponseTopicResult[];
+}
+
 export interface DeleteRecordsResponseTopicResult {
   readonly name: string;
   readonly partitions: readonly DeleteRecordsResponsePartitionResult[];
@@ -1646,7 +1652,7 @@ export function decodeDeleteRecordsResponse(r: Reader, v: number): DeleteRecords
 }
 
 /** Writes a DeleteRecordsResponse in version `v`; throws ProtocolError when that version cannot carry the value. */
-export function encodeDeleteRecordsResponse(w: Writer, o: DeleteRecordsResponse, v: number): void {
+export function encodeDeleteRecordsResponse(w: Writer, o: DeleteRecordsResponseInput, v: number): void {
   checkVersion('DeleteRecordsResponse', v, versionsOfDeleteRecordsResponse);
   writeDeleteRecordsResponse(w, o, v);
 }
@@ -1682,9 +1688,9 @@ function readDeleteRecordsResponsePartitionResult(r: Reader, v: number): DeleteR
   return o;
 }
 
-function writeDeleteRecordsResponse(w: Writer, o: DeleteRecordsResponse, v: number): void {
+function writeDeleteRecordsResponse(w: Writer, o: DeleteRecordsResponseInput, v: number): void {
   const f = v >= 2;
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.array(f, o.topics, writeDeleteRecordsResponseTopicResult, v);
   if (f) w.uvarint(0);
 }
@@ -1831,7 +1837,7 @@ export interface OffsetForLeaderEpochResponse {
 
 /** OffsetForLeaderEpochResponse as it may be given to the encoder. */
 export interface OffsetForLeaderEpochResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly topics: readonly OffsetForLeaderEpochResponseOffsetForLeaderTopicResultInput[];
 }
 
@@ -1915,7 +1921,7 @@ function readOffsetForLeaderEpochResponseEpochEndOffset(
 
 function writeOffsetForLeaderEpochResponse(w: Writer, o: OffsetForLeaderEpochResponseInput, v: number): void {
   const f = v >= 4;
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.array(f, o.topics, writeOffsetForLeaderEpochResponseOffsetForLeaderTopicResult, v);
   if (f) w.uvarint(0);
 }
@@ -2050,7 +2056,7 @@ export interface DescribeTopicPartitionsResponse {
 
 /** DescribeTopicPartitionsResponse as it may be given to the encoder. */
 export interface DescribeTopicPartitionsResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly topics: readonly DescribeTopicPartitionsResponseTopicInput[];
   readonly nextCursor?: DescribeTopicPartitionsResponseCursor | null | undefined;
 }
@@ -2171,7 +2177,7 @@ function readDescribeTopicPartitionsResponsePartition(r: Reader, v: number): Des
 }
 
 function writeDescribeTopicPartitionsResponse(w: Writer, o: DescribeTopicPartitionsResponseInput, v: number): void {
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.array(true, o.topics, writeDescribeTopicPartitionsResponseTopic, v);
   w.nullableStruct(o.nextCursor ?? null, writeDescribeTopicPartitionsResponseCursor, v);
   w.uvarint(0);
@@ -2269,7 +2275,7 @@ export const deleteRecordsApi: ApiDescriptor<
   DeleteRecordsRequest,
   DeleteRecordsRequest,
   DeleteRecordsResponse,
-  DeleteRecordsResponse
+  DeleteRecordsResponseInput
 > = {
   key: 21,
   decodeRequest: decodeDeleteRecordsRequest,

@@ -1732,6 +1732,12 @@ export interface DeleteGroupsResponse {
   readonly results: readonly DeleteGroupsResponseDeletableGroupResult[];
 }
 
+/** DeleteGroupsResponse as it may be given to the encoder. */
+export interface DeleteGroupsResponseInput {
+  readonly throttleTimeMs?: number | undefined;
+  readonly results: readonly DeleteGroupsResponseDeletableGroupResult[];
+}
+
 export interface DeleteGroupsResponseDeletableGroupResult {
   readonly groupId: string;
   readonly errorCode: number;
@@ -1748,7 +1754,7 @@ export function decodeDeleteGroupsResponse(r: Reader, v: number): DeleteGroupsRe
 }
 
 /** Writes a DeleteGroupsResponse in version `v`; throws ProtocolError when that version cannot carry the value. */
-export function encodeDeleteGroupsResponse(w: Writer, o: DeleteGroupsResponse, v: number): void {
+export function encodeDeleteGroupsResponse(w: Writer, o: DeleteGroupsResponseInput, v: number): void {
   checkVersion('DeleteGroupsResponse', v, versionsOfDeleteGroupsResponse);
   writeDeleteGroupsResponse(w, o, v);
 }
@@ -1773,9 +1779,9 @@ function readDeleteGroupsResponseDeletableGroupResult(r: Reader, v: number): Del
   return o;
 }
 
-function writeDeleteGroupsResponse(w: Writer, o: DeleteGroupsResponse, v: number): void {
+function writeDeleteGroupsResponse(w: Writer, o: DeleteGroupsResponseInput, v: number): void {
   const f = v >= 2;
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.array(f, o.results, writeDeleteGroupsResponseDeletableGroupResult, v);
   if (f) w.uvarint(0);
 }
@@ -1861,6 +1867,13 @@ export interface OffsetDeleteResponse {
   readonly topics: readonly OffsetDeleteResponseTopic[];
 }
 
+/** OffsetDeleteResponse as it may be given to the encoder. */
+export interface OffsetDeleteResponseInput {
+  readonly errorCode: number;
+  readonly throttleTimeMs?: number | undefined;
+  readonly topics: readonly OffsetDeleteResponseTopic[];
+}
+
 export interface OffsetDeleteResponseTopic {
   readonly name: string;
   readonly partitions: readonly OffsetDeleteResponsePartition[];
@@ -1882,7 +1895,7 @@ export function decodeOffsetDeleteResponse(r: Reader, v: number): OffsetDeleteRe
 }
 
 /** Writes a OffsetDeleteResponse in version `v`; throws ProtocolError when that version cannot carry the value. */
-export function encodeOffsetDeleteResponse(w: Writer, o: OffsetDeleteResponse, v: number): void {
+export function encodeOffsetDeleteResponse(w: Writer, o: OffsetDeleteResponseInput, v: number): void {
   checkVersion('OffsetDeleteResponse', v, versionsOfOffsetDeleteResponse);
   writeOffsetDeleteResponse(w, o, v);
 }
@@ -1909,9 +1922,9 @@ function readOffsetDeleteResponsePartition(r: Reader, _v: number): OffsetDeleteR
   };
 }
 
-function writeOffsetDeleteResponse(w: Writer, o: OffsetDeleteResponse, v: number): void {
+function writeOffsetDeleteResponse(w: Writer, o: OffsetDeleteResponseInput, v: number): void {
   w.int16(o.errorCode);
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.array(false, o.topics, writeOffsetDeleteResponseTopic, v);
 }
 
@@ -2040,7 +2053,7 @@ export interface ConsumerGroupHeartbeatResponse {
 
 /** ConsumerGroupHeartbeatResponse as it may be given to the encoder. */
 export interface ConsumerGroupHeartbeatResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly errorCode: number;
   readonly errorMessage?: string | null | undefined;
   readonly memberId?: string | null | undefined;
@@ -2113,7 +2126,7 @@ function readConsumerGroupHeartbeatResponseTopicPartitions(
 }
 
 function writeConsumerGroupHeartbeatResponse(w: Writer, o: ConsumerGroupHeartbeatResponseInput, v: number): void {
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.int16(o.errorCode);
   w.nullableString(true, o.errorMessage ?? null);
   w.nullableString(true, o.memberId ?? null);
@@ -2185,7 +2198,7 @@ export interface ConsumerGroupDescribeResponse {
 
 /** ConsumerGroupDescribeResponse as it may be given to the encoder. */
 export interface ConsumerGroupDescribeResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly groups: readonly ConsumerGroupDescribeResponseDescribedGroupInput[];
 }
 
@@ -2335,7 +2348,7 @@ function readConsumerGroupDescribeResponseTopicPartitions(
 }
 
 function writeConsumerGroupDescribeResponse(w: Writer, o: ConsumerGroupDescribeResponseInput, v: number): void {
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.array(true, o.groups, writeConsumerGroupDescribeResponseDescribedGroup, v);
   w.uvarint(0);
 }
@@ -2527,7 +2540,7 @@ export const deleteGroupsApi: ApiDescriptor<
   DeleteGroupsRequest,
   DeleteGroupsRequest,
   DeleteGroupsResponse,
-  DeleteGroupsResponse
+  DeleteGroupsResponseInput
 > = {
   key: 42,
   decodeRequest: decodeDeleteGroupsRequest,
@@ -2541,7 +2554,7 @@ export const offsetDeleteApi: ApiDescriptor<
   OffsetDeleteRequest,
   OffsetDeleteRequest,
   OffsetDeleteResponse,
-  OffsetDeleteResponse
+  OffsetDeleteResponseInput
 > = {
   key: 47,
   decodeRequest: decodeOffsetDeleteRequest,

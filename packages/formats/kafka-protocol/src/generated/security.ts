@@ -75,7 +75,7 @@ export interface DescribeAclsResponse {
 
 /** DescribeAclsResponse as it may be given to the encoder. */
 export interface DescribeAclsResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly errorCode: number;
   readonly errorMessage: string | null;
   readonly resources: readonly DescribeAclsResponseResourceInput[];
@@ -156,7 +156,7 @@ function readDescribeAclsResponseAclDescription(r: Reader, v: number): DescribeA
 
 function writeDescribeAclsResponse(w: Writer, o: DescribeAclsResponseInput, v: number): void {
   const f = v >= 2;
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.int16(o.errorCode);
   w.nullableString(f, o.errorMessage);
   w.array(f, o.resources, writeDescribeAclsResponseResource, v);
@@ -273,6 +273,12 @@ export interface CreateAclsResponse {
   readonly results: readonly CreateAclsResponseAclCreationResult[];
 }
 
+/** CreateAclsResponse as it may be given to the encoder. */
+export interface CreateAclsResponseInput {
+  readonly throttleTimeMs?: number | undefined;
+  readonly results: readonly CreateAclsResponseAclCreationResult[];
+}
+
 export interface CreateAclsResponseAclCreationResult {
   readonly errorCode: number;
   readonly errorMessage: string | null;
@@ -289,7 +295,7 @@ export function decodeCreateAclsResponse(r: Reader, v: number): CreateAclsRespon
 }
 
 /** Writes a CreateAclsResponse in version `v`; throws ProtocolError when that version cannot carry the value. */
-export function encodeCreateAclsResponse(w: Writer, o: CreateAclsResponse, v: number): void {
+export function encodeCreateAclsResponse(w: Writer, o: CreateAclsResponseInput, v: number): void {
   checkVersion('CreateAclsResponse', v, versionsOfCreateAclsResponse);
   writeCreateAclsResponse(w, o, v);
 }
@@ -314,9 +320,9 @@ function readCreateAclsResponseAclCreationResult(r: Reader, v: number): CreateAc
   return o;
 }
 
-function writeCreateAclsResponse(w: Writer, o: CreateAclsResponse, v: number): void {
+function writeCreateAclsResponse(w: Writer, o: CreateAclsResponseInput, v: number): void {
   const f = v >= 2;
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.array(f, o.results, writeCreateAclsResponseAclCreationResult, v);
   if (f) w.uvarint(0);
 }
@@ -422,7 +428,7 @@ export interface DeleteAclsResponse {
 
 /** DeleteAclsResponse as it may be given to the encoder. */
 export interface DeleteAclsResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly filterResults: readonly DeleteAclsResponseFilterResultInput[];
 }
 
@@ -518,7 +524,7 @@ function readDeleteAclsResponseMatchingAcl(r: Reader, v: number): DeleteAclsResp
 
 function writeDeleteAclsResponse(w: Writer, o: DeleteAclsResponseInput, v: number): void {
   const f = v >= 2;
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.array(f, o.filterResults, writeDeleteAclsResponseFilterResult, v);
   if (f) w.uvarint(0);
 }
@@ -656,7 +662,7 @@ export interface CreateDelegationTokenResponseInput {
   readonly maxTimestampMs: number;
   readonly tokenId: string;
   readonly hmac: Uint8Array;
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
 }
 
 const versionsOfCreateDelegationTokenResponse = [1, 3] as const;
@@ -710,7 +716,7 @@ function writeCreateDelegationTokenResponse(w: Writer, o: CreateDelegationTokenR
   w.int64Clamped(o.maxTimestampMs);
   w.string(f, o.tokenId);
   w.bytes(f, o.hmac);
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   if (f) w.uvarint(0);
 }
 
@@ -758,6 +764,13 @@ export interface RenewDelegationTokenResponse {
   readonly throttleTimeMs: number;
 }
 
+/** RenewDelegationTokenResponse as it may be given to the encoder. */
+export interface RenewDelegationTokenResponseInput {
+  readonly errorCode: number;
+  readonly expiryTimestampMs: number;
+  readonly throttleTimeMs?: number | undefined;
+}
+
 const versionsOfRenewDelegationTokenResponse = [1, 2] as const;
 
 /** Reads a RenewDelegationTokenResponse of version `v`; throws ProtocolError. */
@@ -769,7 +782,7 @@ export function decodeRenewDelegationTokenResponse(r: Reader, v: number): RenewD
 }
 
 /** Writes a RenewDelegationTokenResponse in version `v`; throws ProtocolError when that version cannot carry the value. */
-export function encodeRenewDelegationTokenResponse(w: Writer, o: RenewDelegationTokenResponse, v: number): void {
+export function encodeRenewDelegationTokenResponse(w: Writer, o: RenewDelegationTokenResponseInput, v: number): void {
   checkVersion('RenewDelegationTokenResponse', v, versionsOfRenewDelegationTokenResponse);
   writeRenewDelegationTokenResponse(w, o, v);
 }
@@ -785,11 +798,11 @@ function readRenewDelegationTokenResponse(r: Reader, v: number): RenewDelegation
   return o;
 }
 
-function writeRenewDelegationTokenResponse(w: Writer, o: RenewDelegationTokenResponse, v: number): void {
+function writeRenewDelegationTokenResponse(w: Writer, o: RenewDelegationTokenResponseInput, v: number): void {
   const f = v >= 2;
   w.int16(o.errorCode);
   w.int64Clamped(o.expiryTimestampMs);
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   if (f) w.uvarint(0);
 }
 
@@ -837,6 +850,13 @@ export interface ExpireDelegationTokenResponse {
   readonly throttleTimeMs: number;
 }
 
+/** ExpireDelegationTokenResponse as it may be given to the encoder. */
+export interface ExpireDelegationTokenResponseInput {
+  readonly errorCode: number;
+  readonly expiryTimestampMs: number;
+  readonly throttleTimeMs?: number | undefined;
+}
+
 const versionsOfExpireDelegationTokenResponse = [1, 2] as const;
 
 /** Reads a ExpireDelegationTokenResponse of version `v`; throws ProtocolError. */
@@ -848,7 +868,7 @@ export function decodeExpireDelegationTokenResponse(r: Reader, v: number): Expir
 }
 
 /** Writes a ExpireDelegationTokenResponse in version `v`; throws ProtocolError when that version cannot carry the value. */
-export function encodeExpireDelegationTokenResponse(w: Writer, o: ExpireDelegationTokenResponse, v: number): void {
+export function encodeExpireDelegationTokenResponse(w: Writer, o: ExpireDelegationTokenResponseInput, v: number): void {
   checkVersion('ExpireDelegationTokenResponse', v, versionsOfExpireDelegationTokenResponse);
   writeExpireDelegationTokenResponse(w, o, v);
 }
@@ -864,11 +884,11 @@ function readExpireDelegationTokenResponse(r: Reader, v: number): ExpireDelegati
   return o;
 }
 
-function writeExpireDelegationTokenResponse(w: Writer, o: ExpireDelegationTokenResponse, v: number): void {
+function writeExpireDelegationTokenResponse(w: Writer, o: ExpireDelegationTokenResponseInput, v: number): void {
   const f = v >= 2;
   w.int16(o.errorCode);
   w.int64Clamped(o.expiryTimestampMs);
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   if (f) w.uvarint(0);
 }
 
@@ -939,7 +959,7 @@ export interface DescribeDelegationTokenResponse {
 export interface DescribeDelegationTokenResponseInput {
   readonly errorCode: number;
   readonly tokens: readonly DescribeDelegationTokenResponseDescribedDelegationTokenInput[];
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
 }
 
 export interface DescribeDelegationTokenResponseDescribedDelegationToken {
@@ -1042,7 +1062,7 @@ function writeDescribeDelegationTokenResponse(w: Writer, o: DescribeDelegationTo
   const f = v >= 2;
   w.int16(o.errorCode);
   w.array(f, o.tokens, writeDescribeDelegationTokenResponseDescribedDelegationToken, v);
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   if (f) w.uvarint(0);
 }
 
@@ -1148,6 +1168,14 @@ export interface DescribeUserScramCredentialsResponse {
   readonly results: readonly DescribeUserScramCredentialsResponseResult[];
 }
 
+/** DescribeUserScramCredentialsResponse as it may be given to the encoder. */
+export interface DescribeUserScramCredentialsResponseInput {
+  readonly throttleTimeMs?: number | undefined;
+  readonly errorCode: number;
+  readonly errorMessage: string | null;
+  readonly results: readonly DescribeUserScramCredentialsResponseResult[];
+}
+
 export interface DescribeUserScramCredentialsResponseResult {
   readonly user: string;
   readonly errorCode: number;
@@ -1173,7 +1201,7 @@ export function decodeDescribeUserScramCredentialsResponse(r: Reader, v: number)
 /** Writes a DescribeUserScramCredentialsResponse in version `v`; throws ProtocolError when that version cannot carry the value. */
 export function encodeDescribeUserScramCredentialsResponse(
   w: Writer,
-  o: DescribeUserScramCredentialsResponse,
+  o: DescribeUserScramCredentialsResponseInput,
   v: number,
 ): void {
   checkVersion('DescribeUserScramCredentialsResponse', v, versionsOfDescribeUserScramCredentialsResponse);
@@ -1219,10 +1247,10 @@ function readDescribeUserScramCredentialsResponseCredentialInfo(
 
 function writeDescribeUserScramCredentialsResponse(
   w: Writer,
-  o: DescribeUserScramCredentialsResponse,
+  o: DescribeUserScramCredentialsResponseInput,
   v: number,
 ): void {
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.int16(o.errorCode);
   w.nullableString(true, o.errorMessage);
   w.array(true, o.results, writeDescribeUserScramCredentialsResponseResult, v);
@@ -1359,6 +1387,12 @@ export interface AlterUserScramCredentialsResponse {
   readonly results: readonly AlterUserScramCredentialsResponseResult[];
 }
 
+/** AlterUserScramCredentialsResponse as it may be given to the encoder. */
+export interface AlterUserScramCredentialsResponseInput {
+  readonly throttleTimeMs?: number | undefined;
+  readonly results: readonly AlterUserScramCredentialsResponseResult[];
+}
+
 export interface AlterUserScramCredentialsResponseResult {
   readonly user: string;
   readonly errorCode: number;
@@ -1378,7 +1412,7 @@ export function decodeAlterUserScramCredentialsResponse(r: Reader, v: number): A
 /** Writes a AlterUserScramCredentialsResponse in version `v`; throws ProtocolError when that version cannot carry the value. */
 export function encodeAlterUserScramCredentialsResponse(
   w: Writer,
-  o: AlterUserScramCredentialsResponse,
+  o: AlterUserScramCredentialsResponseInput,
   v: number,
 ): void {
   checkVersion('AlterUserScramCredentialsResponse', v, versionsOfAlterUserScramCredentialsResponse);
@@ -1404,8 +1438,8 @@ function readAlterUserScramCredentialsResponseResult(r: Reader, _v: number): Alt
   return o;
 }
 
-function writeAlterUserScramCredentialsResponse(w: Writer, o: AlterUserScramCredentialsResponse, v: number): void {
-  w.int32(o.throttleTimeMs);
+function writeAlterUserScramCredentialsResponse(w: Writer, o: AlterUserScramCredentialsResponseInput, v: number): void {
+  w.int32(o.throttleTimeMs ?? 0);
   w.array(true, o.results, writeAlterUserScramCredentialsResponseResult, v);
   w.uvarint(0);
 }
@@ -1440,7 +1474,7 @@ export const createAclsApi: ApiDescriptor<
   CreateAclsRequest,
   CreateAclsRequestInput,
   CreateAclsResponse,
-  CreateAclsResponse
+  CreateAclsResponseInput
 > = {
   key: 30,
   decodeRequest: decodeCreateAclsRequest,
@@ -1482,7 +1516,7 @@ export const renewDelegationTokenApi: ApiDescriptor<
   RenewDelegationTokenRequest,
   RenewDelegationTokenRequest,
   RenewDelegationTokenResponse,
-  RenewDelegationTokenResponse
+  RenewDelegationTokenResponseInput
 > = {
   key: 39,
   decodeRequest: decodeRenewDelegationTokenRequest,
@@ -1496,7 +1530,7 @@ export const expireDelegationTokenApi: ApiDescriptor<
   ExpireDelegationTokenRequest,
   ExpireDelegationTokenRequest,
   ExpireDelegationTokenResponse,
-  ExpireDelegationTokenResponse
+  ExpireDelegationTokenResponseInput
 > = {
   key: 40,
   decodeRequest: decodeExpireDelegationTokenRequest,
@@ -1524,7 +1558,7 @@ export const describeUserScramCredentialsApi: ApiDescriptor<
   DescribeUserScramCredentialsRequest,
   DescribeUserScramCredentialsRequest,
   DescribeUserScramCredentialsResponse,
-  DescribeUserScramCredentialsResponse
+  DescribeUserScramCredentialsResponseInput
 > = {
   key: 50,
   decodeRequest: decodeDescribeUserScramCredentialsRequest,
@@ -1538,7 +1572,7 @@ export const alterUserScramCredentialsApi: ApiDescriptor<
   AlterUserScramCredentialsRequest,
   AlterUserScramCredentialsRequest,
   AlterUserScramCredentialsResponse,
-  AlterUserScramCredentialsResponse
+  AlterUserScramCredentialsResponseInput
 > = {
   key: 51,
   decodeRequest: decodeAlterUserScramCredentialsRequest,

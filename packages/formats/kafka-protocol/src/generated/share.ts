@@ -81,7 +81,7 @@ export interface ShareGroupHeartbeatResponse {
 
 /** ShareGroupHeartbeatResponse as it may be given to the encoder. */
 export interface ShareGroupHeartbeatResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly errorCode: number;
   readonly errorMessage?: string | null | undefined;
   readonly memberId?: string | null | undefined;
@@ -150,7 +150,7 @@ function readShareGroupHeartbeatResponseTopicPartitions(
 }
 
 function writeShareGroupHeartbeatResponse(w: Writer, o: ShareGroupHeartbeatResponseInput, v: number): void {
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.int16(o.errorCode);
   w.nullableString(true, o.errorMessage ?? null);
   w.nullableString(true, o.memberId ?? null);
@@ -222,7 +222,7 @@ export interface ShareGroupDescribeResponse {
 
 /** ShareGroupDescribeResponse as it may be given to the encoder. */
 export interface ShareGroupDescribeResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly groups: readonly ShareGroupDescribeResponseDescribedGroupInput[];
 }
 
@@ -357,7 +357,7 @@ function readShareGroupDescribeResponseTopicPartitions(
 }
 
 function writeShareGroupDescribeResponse(w: Writer, o: ShareGroupDescribeResponseInput, v: number): void {
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.array(true, o.groups, writeShareGroupDescribeResponseDescribedGroup, v);
   w.uvarint(0);
 }
@@ -591,7 +591,7 @@ export interface ShareFetchResponse {
 
 /** ShareFetchResponse as it may be given to the encoder. */
 export interface ShareFetchResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly errorCode: number;
   readonly errorMessage?: string | null | undefined;
   readonly acquisitionLockTimeoutMs: number;
@@ -743,7 +743,7 @@ function readShareFetchResponseLeaderIdAndEpoch(r: Reader, _v: number): ShareFet
 }
 
 function writeShareFetchResponse(w: Writer, o: ShareFetchResponseInput, v: number): void {
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.int16(o.errorCode);
   w.nullableString(true, o.errorMessage ?? null);
   w.int32(o.acquisitionLockTimeoutMs);
@@ -942,7 +942,7 @@ export interface ShareAcknowledgeResponse {
 
 /** ShareAcknowledgeResponse as it may be given to the encoder. */
 export interface ShareAcknowledgeResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly errorCode: number;
   readonly errorMessage?: string | null | undefined;
   readonly acquisitionLockTimeoutMs?: number | undefined;
@@ -1063,7 +1063,7 @@ function readShareAcknowledgeResponseLeaderIdAndEpoch(r: Reader, _v: number): Sh
 }
 
 function writeShareAcknowledgeResponse(w: Writer, o: ShareAcknowledgeResponseInput, v: number): void {
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.int16(o.errorCode);
   w.nullableString(true, o.errorMessage ?? null);
   if (v >= 2) w.int32(o.acquisitionLockTimeoutMs ?? 0);
@@ -2319,7 +2319,7 @@ export interface DescribeShareGroupOffsetsResponse {
 
 /** DescribeShareGroupOffsetsResponse as it may be given to the encoder. */
 export interface DescribeShareGroupOffsetsResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly groups: readonly DescribeShareGroupOffsetsResponseGroupInput[];
 }
 
@@ -2434,7 +2434,7 @@ function readDescribeShareGroupOffsetsResponsePartition(
 }
 
 function writeDescribeShareGroupOffsetsResponse(w: Writer, o: DescribeShareGroupOffsetsResponseInput, v: number): void {
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.array(true, o.groups, writeDescribeShareGroupOffsetsResponseGroup, v);
   w.uvarint(0);
 }
@@ -2565,7 +2565,7 @@ export interface AlterShareGroupOffsetsResponse {
 
 /** AlterShareGroupOffsetsResponse as it may be given to the encoder. */
 export interface AlterShareGroupOffsetsResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly errorCode: number;
   readonly errorMessage?: string | null | undefined;
   readonly responses: readonly AlterShareGroupOffsetsResponseTopicInput[];
@@ -2647,7 +2647,7 @@ function readAlterShareGroupOffsetsResponsePartition(r: Reader, _v: number): Alt
 }
 
 function writeAlterShareGroupOffsetsResponse(w: Writer, o: AlterShareGroupOffsetsResponseInput, v: number): void {
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.int16(o.errorCode);
   w.nullableString(true, o.errorMessage ?? null);
   w.array(true, o.responses, writeAlterShareGroupOffsetsResponseTopic, v);
@@ -2738,7 +2738,7 @@ export interface DeleteShareGroupOffsetsResponse {
 
 /** DeleteShareGroupOffsetsResponse as it may be given to the encoder. */
 export interface DeleteShareGroupOffsetsResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly errorCode: number;
   readonly errorMessage?: string | null | undefined;
   readonly responses: readonly DeleteShareGroupOffsetsResponseTopicInput[];
@@ -2801,7 +2801,7 @@ function readDeleteShareGroupOffsetsResponseTopic(r: Reader, _v: number): Delete
 }
 
 function writeDeleteShareGroupOffsetsResponse(w: Writer, o: DeleteShareGroupOffsetsResponseInput, v: number): void {
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.int16(o.errorCode);
   w.nullableString(true, o.errorMessage ?? null);
   w.array(true, o.responses, writeDeleteShareGroupOffsetsResponseTopic, v);

@@ -351,7 +351,7 @@ export interface StreamsGroupHeartbeatResponse {
 
 /** StreamsGroupHeartbeatResponse as it may be given to the encoder. */
 export interface StreamsGroupHeartbeatResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly errorCode: number;
   readonly errorMessage?: string | null | undefined;
   readonly memberId: string;
@@ -483,7 +483,7 @@ function readStreamsGroupHeartbeatResponseStatus(r: Reader, _v: number): Streams
 }
 
 function writeStreamsGroupHeartbeatResponse(w: Writer, o: StreamsGroupHeartbeatResponseInput, v: number): void {
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.int16(o.errorCode);
   w.nullableString(true, o.errorMessage ?? null);
   w.string(true, o.memberId);
@@ -590,7 +590,7 @@ export interface StreamsGroupDescribeResponse {
 
 /** StreamsGroupDescribeResponse as it may be given to the encoder. */
 export interface StreamsGroupDescribeResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly groups: readonly StreamsGroupDescribeResponseDescribedGroupInput[];
 }
 
@@ -852,7 +852,7 @@ function readStreamsGroupDescribeResponseTopicInfo(r: Reader, v: number): Stream
 }
 
 function writeStreamsGroupDescribeResponse(w: Writer, o: StreamsGroupDescribeResponseInput, v: number): void {
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.array(true, o.groups, writeStreamsGroupDescribeResponseDescribedGroup, v);
   w.uvarint(0);
 }

@@ -158,7 +158,7 @@ export interface CreateTopicsResponse {
 
 /** CreateTopicsResponse as it may be given to the encoder. */
 export interface CreateTopicsResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly topics: readonly CreateTopicsResponseCreatableTopicResultInput[];
 }
 
@@ -266,7 +266,7 @@ function readCreateTopicsResponseCreatableTopicConfigs(
 
 function writeCreateTopicsResponse(w: Writer, o: CreateTopicsResponseInput, v: number): void {
   const f = v >= 5;
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.array(f, o.topics, writeCreateTopicsResponseCreatableTopicResult, v);
   if (f) w.uvarint(0);
 }
@@ -399,7 +399,7 @@ export interface DeleteTopicsResponse {
 
 /** DeleteTopicsResponse as it may be given to the encoder. */
 export interface DeleteTopicsResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly responses: readonly DeleteTopicsResponseDeletableTopicResultInput[];
 }
 
@@ -457,7 +457,7 @@ function readDeleteTopicsResponseDeletableTopicResult(r: Reader, v: number): Del
 
 function writeDeleteTopicsResponse(w: Writer, o: DeleteTopicsResponseInput, v: number): void {
   const f = v >= 4;
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.array(f, o.responses, writeDeleteTopicsResponseDeletableTopicResult, v);
   if (f) w.uvarint(0);
 }
@@ -570,7 +570,7 @@ export interface CreatePartitionsResponse {
 
 /** CreatePartitionsResponse as it may be given to the encoder. */
 export interface CreatePartitionsResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly results: readonly CreatePartitionsResponseTopicResultInput[];
 }
 
@@ -625,7 +625,7 @@ function readCreatePartitionsResponseTopicResult(r: Reader, v: number): CreatePa
 
 function writeCreatePartitionsResponse(w: Writer, o: CreatePartitionsResponseInput, v: number): void {
   const f = v >= 2;
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.array(f, o.results, writeCreatePartitionsResponseTopicResult, v);
   if (f) w.uvarint(0);
 }
@@ -722,7 +722,7 @@ export interface ElectLeadersResponse {
 
 /** ElectLeadersResponse as it may be given to the encoder. */
 export interface ElectLeadersResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly errorCode?: number | undefined;
   readonly replicaElectionResults: readonly ElectLeadersResponseReplicaElectionResult[];
 }
@@ -791,7 +791,7 @@ function readElectLeadersResponsePartitionResult(r: Reader, v: number): ElectLea
 
 function writeElectLeadersResponse(w: Writer, o: ElectLeadersResponseInput, v: number): void {
   const f = v >= 2;
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   if (v >= 1) w.int16(o.errorCode ?? 0);
   else if (o.errorCode !== undefined && o.errorCode !== 0) throw unrepresentable('ElectLeadersResponse.errorCode', v);
   w.array(f, o.replicaElectionResults, writeElectLeadersResponseReplicaElectionResult, v);
@@ -947,7 +947,7 @@ export interface AlterPartitionReassignmentsResponse {
 
 /** AlterPartitionReassignmentsResponse as it may be given to the encoder. */
 export interface AlterPartitionReassignmentsResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly allowReplicationFactorChange?: boolean | undefined;
   readonly errorCode: number;
   readonly errorMessage: string | null;
@@ -1027,7 +1027,7 @@ function writeAlterPartitionReassignmentsResponse(
   o: AlterPartitionReassignmentsResponseInput,
   v: number,
 ): void {
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   if (v >= 1) w.bool(o.allowReplicationFactorChange ?? true);
   w.int16(o.errorCode);
   w.nullableString(true, o.errorMessage);
@@ -1133,6 +1133,14 @@ export interface ListPartitionReassignmentsResponse {
   readonly topics: readonly ListPartitionReassignmentsResponseOngoingTopicReassignment[];
 }
 
+/** ListPartitionReassignmentsResponse as it may be given to the encoder. */
+export interface ListPartitionReassignmentsResponseInput {
+  readonly throttleTimeMs?: number | undefined;
+  readonly errorCode: number;
+  readonly errorMessage: string | null;
+  readonly topics: readonly ListPartitionReassignmentsResponseOngoingTopicReassignment[];
+}
+
 export interface ListPartitionReassignmentsResponseOngoingTopicReassignment {
   readonly name: string;
   readonly partitions: readonly ListPartitionReassignmentsResponseOngoingPartitionReassignment[];
@@ -1158,7 +1166,7 @@ export function decodeListPartitionReassignmentsResponse(r: Reader, v: number): 
 /** Writes a ListPartitionReassignmentsResponse in version `v`; throws ProtocolError when that version cannot carry the value. */
 export function encodeListPartitionReassignmentsResponse(
   w: Writer,
-  o: ListPartitionReassignmentsResponse,
+  o: ListPartitionReassignmentsResponseInput,
   v: number,
 ): void {
   checkVersion('ListPartitionReassignmentsResponse', v, versionsOfListPartitionReassignmentsResponse);
@@ -1202,8 +1210,12 @@ function readListPartitionReassignmentsResponseOngoingPartitionReassignment(
   return o;
 }
 
-function writeListPartitionReassignmentsResponse(w: Writer, o: ListPartitionReassignmentsResponse, v: number): void {
-  w.int32(o.throttleTimeMs);
+function writeListPartitionReassignmentsResponse(
+  w: Writer,
+  o: ListPartitionReassignmentsResponseInput,
+  v: number,
+): void {
+  w.int32(o.throttleTimeMs ?? 0);
   w.int16(o.errorCode);
   w.nullableString(true, o.errorMessage);
   w.array(true, o.topics, writeListPartitionReassignmentsResponseOngoingTopicReassignment, v);
@@ -1307,7 +1319,7 @@ export const listPartitionReassignmentsApi: ApiDescriptor<
   ListPartitionReassignmentsRequest,
   ListPartitionReassignmentsRequestInput,
   ListPartitionReassignmentsResponse,
-  ListPartitionReassignmentsResponse
+  ListPartitionReassignmentsResponseInput
 > = {
   key: 46,
   decodeRequest: decodeListPartitionReassignmentsRequest,

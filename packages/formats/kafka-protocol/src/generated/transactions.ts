@@ -92,7 +92,7 @@ export interface InitProducerIdResponse {
 
 /** InitProducerIdResponse as it may be given to the encoder. */
 export interface InitProducerIdResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly errorCode: number;
   readonly producerId?: number | undefined;
   readonly producerEpoch: number;
@@ -132,7 +132,7 @@ function readInitProducerIdResponse(r: Reader, v: number): InitProducerIdRespons
 
 function writeInitProducerIdResponse(w: Writer, o: InitProducerIdResponseInput, v: number): void {
   const f = v >= 2;
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.int16(o.errorCode);
   w.int64(o.producerId ?? -1);
   w.int16(o.producerEpoch);
@@ -283,7 +283,7 @@ export interface AddPartitionsToTxnResponse {
 
 /** AddPartitionsToTxnResponse as it may be given to the encoder. */
 export interface AddPartitionsToTxnResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly errorCode?: number | undefined;
   readonly resultsByTransaction?: readonly AddPartitionsToTxnResponseResult[] | undefined;
   readonly resultsByTopicV3AndBelow?: readonly AddPartitionsToTxnResponseTopicResult[] | undefined;
@@ -366,7 +366,7 @@ function readAddPartitionsToTxnResponseResult(r: Reader, v: number): AddPartitio
 
 function writeAddPartitionsToTxnResponse(w: Writer, o: AddPartitionsToTxnResponseInput, v: number): void {
   const f = v >= 3;
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   if (v >= 4) w.int16(o.errorCode ?? 0);
   if (v >= 4) w.array(true, o.resultsByTransaction ?? noElements, writeAddPartitionsToTxnResponseResult, v);
   else if (o.resultsByTransaction !== undefined && o.resultsByTransaction.length !== 0)
@@ -454,6 +454,12 @@ export interface AddOffsetsToTxnResponse {
   readonly errorCode: number;
 }
 
+/** AddOffsetsToTxnResponse as it may be given to the encoder. */
+export interface AddOffsetsToTxnResponseInput {
+  readonly throttleTimeMs?: number | undefined;
+  readonly errorCode: number;
+}
+
 const versionsOfAddOffsetsToTxnResponse = [0, 4] as const;
 
 /** Reads a AddOffsetsToTxnResponse of version `v`; throws ProtocolError. */
@@ -465,7 +471,7 @@ export function decodeAddOffsetsToTxnResponse(r: Reader, v: number): AddOffsetsT
 }
 
 /** Writes a AddOffsetsToTxnResponse in version `v`; throws ProtocolError when that version cannot carry the value. */
-export function encodeAddOffsetsToTxnResponse(w: Writer, o: AddOffsetsToTxnResponse, v: number): void {
+export function encodeAddOffsetsToTxnResponse(w: Writer, o: AddOffsetsToTxnResponseInput, v: number): void {
   checkVersion('AddOffsetsToTxnResponse', v, versionsOfAddOffsetsToTxnResponse);
   writeAddOffsetsToTxnResponse(w, o, v);
 }
@@ -480,9 +486,9 @@ function readAddOffsetsToTxnResponse(r: Reader, v: number): AddOffsetsToTxnRespo
   return o;
 }
 
-function writeAddOffsetsToTxnResponse(w: Writer, o: AddOffsetsToTxnResponse, v: number): void {
+function writeAddOffsetsToTxnResponse(w: Writer, o: AddOffsetsToTxnResponseInput, v: number): void {
   const f = v >= 3;
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.int16(o.errorCode);
   if (f) w.uvarint(0);
 }
@@ -540,7 +546,7 @@ export interface EndTxnResponse {
 
 /** EndTxnResponse as it may be given to the encoder. */
 export interface EndTxnResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly errorCode: number;
   readonly producerId?: number | undefined;
   readonly producerEpoch?: number | undefined;
@@ -576,7 +582,7 @@ function readEndTxnResponse(r: Reader, v: number): EndTxnResponse {
 
 function writeEndTxnResponse(w: Writer, o: EndTxnResponseInput, v: number): void {
   const f = v >= 3;
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.int16(o.errorCode);
   if (v >= 5) w.int64(o.producerId ?? -1);
   if (v >= 5) w.int16(o.producerEpoch ?? -1);
@@ -947,6 +953,12 @@ export interface TxnOffsetCommitResponse {
   readonly topics: readonly TxnOffsetCommitResponseTopic[];
 }
 
+/** TxnOffsetCommitResponse as it may be given to the encoder. */
+export interface TxnOffsetCommitResponseInput {
+  readonly throttleTimeMs?: number | undefined;
+  readonly topics: readonly TxnOffsetCommitResponseTopic[];
+}
+
 export interface TxnOffsetCommitResponseTopic {
   readonly name: string;
   readonly partitions: readonly TxnOffsetCommitResponsePartition[];
@@ -968,7 +980,7 @@ export function decodeTxnOffsetCommitResponse(r: Reader, v: number): TxnOffsetCo
 }
 
 /** Writes a TxnOffsetCommitResponse in version `v`; throws ProtocolError when that version cannot carry the value. */
-export function encodeTxnOffsetCommitResponse(w: Writer, o: TxnOffsetCommitResponse, v: number): void {
+export function encodeTxnOffsetCommitResponse(w: Writer, o: TxnOffsetCommitResponseInput, v: number): void {
   checkVersion('TxnOffsetCommitResponse', v, versionsOfTxnOffsetCommitResponse);
   writeTxnOffsetCommitResponse(w, o, v);
 }
@@ -1003,9 +1015,9 @@ function readTxnOffsetCommitResponsePartition(r: Reader, v: number): TxnOffsetCo
   return o;
 }
 
-function writeTxnOffsetCommitResponse(w: Writer, o: TxnOffsetCommitResponse, v: number): void {
+function writeTxnOffsetCommitResponse(w: Writer, o: TxnOffsetCommitResponseInput, v: number): void {
   const f = v >= 3;
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.array(f, o.topics, writeTxnOffsetCommitResponseTopic, v);
   if (f) w.uvarint(0);
 }
@@ -1088,7 +1100,7 @@ export interface DescribeProducersResponse {
 
 /** DescribeProducersResponse as it may be given to the encoder. */
 export interface DescribeProducersResponseInput {
-  readonly throttleTimeMs: number;
+  readonly throttleTimeMs?: number | undefined;
   readonly topics: readonly DescribeProducersResponseTopicResponseInput[];
 }
 
@@ -1196,7 +1208,7 @@ function readDescribeProducersResponseProducerState(r: Reader, _v: number): Desc
 }
 
 function writeDescribeProducersResponse(w: Writer, o: DescribeProducersResponseInput, v: number): void {
-  w.int32(o.throttleTimeMs);
+  w.int32(o.throttleTimeMs ?? 0);
   w.array(true, o.topics, writeDescribeProducersResponseTopicResponse, v);
   w.uvarint(0);
 }
@@ -1275,6 +1287,12 @@ export interface DescribeTransactionsResponse {
   readonly transactionStates: readonly DescribeTransactionsResponseTransactionState[];
 }
 
+/** DescribeTransactionsResponse as it may be given to the encoder. */
+export interface DescribeTransactionsResponseInput {
+  readonly throttleTimeMs?: number | undefined;
+  readonly transactionStates: readonly DescribeTransactionsResponseTransactionState[];
+}
+
 export interface DescribeTransactionsResponseTransactionState {
   readonly errorCode: number;
   readonly transactionalId: string;
@@ -1302,7 +1320,7 @@ export function decodeDescribeTransactionsResponse(r: Reader, v: number): Descri
 }
 
 /** Writes a DescribeTransactionsResponse in version `v`; throws ProtocolError when that version cannot carry the value. */
-export function encodeDescribeTransactionsResponse(w: Writer, o: DescribeTransactionsResponse, v: number): void {
+export function encodeDescribeTransactionsResponse(w: Writer, o: DescribeTransactionsResponseInput, v: number): void {
   checkVersion('DescribeTransactionsResponse', v, versionsOfDescribeTransactionsResponse);
   writeDescribeTransactionsResponse(w, o, v);
 }
@@ -1343,8 +1361,8 @@ function readDescribeTransactionsResponseTopicData(r: Reader, v: number): Descri
   return o;
 }
 
-function writeDescribeTransactionsResponse(w: Writer, o: DescribeTransactionsResponse, v: number): void {
-  w.int32(o.throttleTimeMs);
+function writeDescribeTransactionsResponse(w: Writer, o: DescribeTransactionsResponseInput, v: number): void {
+  w.int32(o.throttleTimeMs ?? 0);
   w.array(true, o.transactionStates, writeDescribeTransactionsResponseTransactionState, v);
   w.uvarint(0);
 }
@@ -1436,6 +1454,14 @@ export interface ListTransactionsResponse {
   readonly transactionStates: readonly ListTransactionsResponseTransactionState[];
 }
 
+/** ListTransactionsResponse as it may be given to the encoder. */
+export interface ListTransactionsResponseInput {
+  readonly throttleTimeMs?: number | undefined;
+  readonly errorCode: number;
+  readonly unknownStateFilters: readonly string[];
+  readonly transactionStates: readonly ListTransactionsResponseTransactionState[];
+}
+
 export interface ListTransactionsResponseTransactionState {
   readonly transactionalId: string;
   readonly producerId: number;
@@ -1453,7 +1479,7 @@ export function decodeListTransactionsResponse(r: Reader, v: number): ListTransa
 }
 
 /** Writes a ListTransactionsResponse in version `v`; throws ProtocolError when that version cannot carry the value. */
-export function encodeListTransactionsResponse(w: Writer, o: ListTransactionsResponse, v: number): void {
+export function encodeListTransactionsResponse(w: Writer, o: ListTransactionsResponseInput, v: number): void {
   checkVersion('ListTransactionsResponse', v, versionsOfListTransactionsResponse);
   writeListTransactionsResponse(w, o, v);
 }
@@ -1479,8 +1505,8 @@ function readListTransactionsResponseTransactionState(r: Reader, _v: number): Li
   return o;
 }
 
-function writeListTransactionsResponse(w: Writer, o: ListTransactionsResponse, v: number): void {
-  w.int32(o.throttleTimeMs);
+function writeListTransactionsResponse(w: Writer, o: ListTransactionsResponseInput, v: number): void {
+  w.int32(o.throttleTimeMs ?? 0);
   w.int16(o.errorCode);
   w.array(true, o.unknownStateFilters, writeCompactString, v);
   w.array(true, o.transactionStates, writeListTransactionsResponseTransactionState, v);
@@ -1531,7 +1557,7 @@ export const addOffsetsToTxnApi: ApiDescriptor<
   AddOffsetsToTxnRequest,
   AddOffsetsToTxnRequest,
   AddOffsetsToTxnResponse,
-  AddOffsetsToTxnResponse
+  AddOffsetsToTxnResponseInput
 > = {
   key: 25,
   decodeRequest: decodeAddOffsetsToTxnRequest,
@@ -1568,7 +1594,7 @@ export const txnOffsetCommitApi: ApiDescriptor<
   TxnOffsetCommitRequest,
   TxnOffsetCommitRequestInput,
   TxnOffsetCommitResponse,
-  TxnOffsetCommitResponse
+  TxnOffsetCommitResponseInput
 > = {
   key: 28,
   decodeRequest: decodeTxnOffsetCommitRequest,
@@ -1596,7 +1622,7 @@ export const describeTransactionsApi: ApiDescriptor<
   DescribeTransactionsRequest,
   DescribeTransactionsRequest,
   DescribeTransactionsResponse,
-  DescribeTransactionsResponse
+  DescribeTransactionsResponseInput
 > = {
   key: 65,
   decodeRequest: decodeDescribeTransactionsRequest,
@@ -1610,7 +1636,7 @@ export const listTransactionsApi: ApiDescriptor<
   ListTransactionsRequest,
   ListTransactionsRequestInput,
   ListTransactionsResponse,
-  ListTransactionsResponse
+  ListTransactionsResponseInput
 > = {
   key: 66,
   decodeRequest: decodeListTransactionsRequest,
