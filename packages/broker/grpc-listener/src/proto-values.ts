@@ -1,5 +1,13 @@
 /** Conversions between the types of the services and those of /proto, which several calls share. */
-import { describeError, ErrorCode, RpcError, type RpcStatusName, type TopicId } from '@ottla/base';
+import {
+  describeError,
+  ErrorCode,
+  type ProtocolOutcome,
+  RpcError,
+  type RpcStatusName,
+  succeeded,
+  type TopicId,
+} from '@ottla/base';
 import type { TopicReference } from '@ottla/metadata-core';
 import type { Acks, CurrentLeader, IsolationLevel, Submitted } from '@ottla/partitions';
 import { type ItemError, type PartitionLeader, IsolationLevel as WireIsolation } from '@ottla/rpc';
@@ -79,4 +87,9 @@ export async function replyOf<Reply>(pending: Submitted<Reply> | Promise<Submitt
   const result = await pending;
   if (!result.ok) throw failureOf(result.outcome.code, result.outcome.message);
   return result.reply;
+}
+
+/** Throws the outcome of a service unless it is a success. */
+export function throwIfFailed(outcome: ProtocolOutcome): void {
+  if (!succeeded(outcome)) throw failureOf(outcome.code, outcome.message);
 }

@@ -45,6 +45,20 @@ export function unary<Request, Response>(
   });
 }
 
+/** Registers some methods of the listener. */
+export type Calls = (parts: GrpcListenerParts) => RpcRegistration[];
+
+/** Serves the unary methods of `service` with the functions of the same names, which get their types from it. */
+export function unaryCalls<Service extends Readonly<Record<string, object>>>(
+  service: Service,
+  calls: NoInfer<{ readonly [Name in keyof Service]?: CallOf<Service[Name]> }>,
+): Calls {
+  const named = Object.entries(calls) as [string, UnaryCall<unknown, unknown>][];
+  return (parts) => named.map(([name, call]) => unary(parts, service[name] as RpcMethod<unknown, unknown>, call));
+}
+
+type CallOf<Method> = Method extends RpcMethod<infer Request, infer Response> ? UnaryCall<Request, Response> : never;
+
 /** A `ChargedCall` charges its request to the client's quotas, and delays the response (`held`) by the throttle time. */
 interface ChargedCallParts<Request> {
   readonly parts: GrpcListenerParts;

@@ -1,78 +1,54 @@
 /** The calls of the `Acls` service. Its protobuf enums have the same numbers as those in the metadata, so ACLs need no conversion. */
-import { ErrorCode, nameOfValue, type RpcRegistration } from '@ottla/base';
-import type { Caller } from '@ottla/login';
+import { ErrorCode, nameOfValue } from '@ottla/base';
 import { type AclFilter, AclOperation, AclResourceType, aclKey } from '@ottla/metadata-core';
-import {
-  AccessReason,
-  type Acl,
-  AclPattern,
-  aclsService,
-  type CheckAccessRequest,
-  type CheckAccessResponse,
-  type ListAclsRequest,
-  type ListAclsResponse,
-} from '@ottla/rpc';
+import { AccessReason, type Acl, AclPattern, aclsService } from '@ottla/rpc';
 import { aclsPerListMax } from '../limits.ts';
-import type { GrpcListenerParts } from '../listener-parts.ts';
 import { failureOf, itemError, replyOf } from '../proto-values.ts';
-import { unary } from '../unary-call.ts';
+import { type Calls, unaryCalls } from '../unary-call.ts';
 
-export function aclRegistrations(parts: GrpcListenerParts): RpcRegistration[] {
-  return [
-    unary(parts, aclsService.createAcls, async ({ services }, caller, { acls }) => {
-      const outcomes = await services.acls.create(caller, acls);
-      return { results: outcomes.map(({ code, message }) => ({ error: itemError(code, message) })) };
-    }),
-    unary(parts, aclsService.deleteAcls, async ({ services }, caller, { filters }) => {
-      const results = await services.acls.delete(caller, filters.map(filterOf));
-      return {
-        results: results.map(({ outcome, deleted }) => ({
-          error: itemError(outcome.code, outcome.message),
-          acls: deleted,
-        })),
-      };
-    }),
-    unary(parts, aclsService.listAcls, listAcls),
-    unary(parts, aclsService.checkAccess, checkAccess),
-  ];
-}
-
-async function listAcls(
-  { services }: GrpcListenerParts,
-  caller: Caller,
-  { filter, page }: ListAclsRequest,
-): Promise<ListAclsResponse> {
-  const query = { ...filterOf(filter), from: page, limit: aclsPerListMax + 1 };
-  const found = await replyOf(services.acls.list(caller, query));
-  const next = found[aclsPerListMax];
-  return { acls: found.slice(0, aclsPerListMax), nextPage: next === undefined ? '' : aclKey(next) };
-}
-
-async function checkAccess(
-  { services }: GrpcListenerParts,
-  caller: Caller,
-  request: CheckAccessRequest,
-): Promise<CheckAccessResponse> {
-  const kind = nameOfValue(AclResourceType, request.resourceType);
-  const operation = nameOfValue(AclOperation, request.operation);
-  const [, type, name] = /^(User|Group):(.+)$/s.exec(request.principal) ?? [];
-  if (kind === undefined || operation === undefined || operation === 'all' || name === undefined)
-    throw failureOf(
-      ErrorCode.INVALID_REQUEST,
-      'a check needs a principal such as User:alice, a resource type, and one operation',
-    );
-  const { groups } = request;
-  const resource = { kind, name: request.resourceName };
-  const checking = services.acls.check(caller, {
-    principal: type === 'User' ? { kind: 'user', name, groups } : { kind: 'user', name: '', groups: [name, ...groups] },
-    host: request.host,
-    operation,
-    resource,
-  });
-  const { isAllowed: allowed, ground } = await replyOf(checking);
-  if (typeof ground !== 'string') return { allowed, reason: AccessReason.acl, acl: ground };
-  return { allowed, reason: AccessReason[ground === 'noMetadata' ? 'noMatch' : ground] };
-}
+export const aclCalls: Calls = unaryCalls(aclsService, {
+  async createAcls({ services }, caller, { acls }) {
+    const outcomes = await services.acls.create(caller, acls);
+    return { results: outcomes.map(({ code, message }) => ({ error: itemError(code, message) })) };
+  },
+  async deleteAcls({ services }, caller, { filters }) {
+    const results = await services.acls.delete(caller, filters.map(filterOf));
+    return {
+      results: results.map(({ outcome, deleted }) => ({
+        error: itemError(outcome.code, outcome.message),
+        acls: deleted,
+      })),
+    };
+  },
+  async listAcls({ services }, caller, { filter, page }) {
+    const query = { ...filterOf(filter), from: page, limit: aclsPerListMax + 1 };
+    const found = await replyOf(services.acls.list(caller, query));
+    const next = found[aclsPerListMax];
+    return { acls: found.slice(0, aclsPerListMax), nextPage: next === undefined ? '' : aclKey(next) };
+  },
+  async checkAccess({ services }, caller, request) {
+    const kind = nameOfValue(AclResourceType, request.resourceType);
+    const operation = nameOfValue(AclOperation, request.operation);
+    const [, type, name] = /^(User|Group):(.+)$/s.exec(request.principal) ?? [];
+    if (kind === undefined || operation === undefined || operation === 'all' || name === undefined)
+      throw failureOf(
+        ErrorCode.INVALID_REQUEST,
+        'a check needs a principal such as User:alice, a resource type, and one operation',
+      );
+    const { groups } = request;
+    const resource = { kind, name: request.resourceName };
+    const checking = services.acls.check(caller, {
+      principal:
+        type === 'User' ? { kind: 'user', name, groups } : { kind: 'user', name: '', groups: [name, ...groups] },
+      host: request.host,
+      operation,
+      resource,
+    });
+    const { isAllowed: allowed, ground } = await replyOf(checking);
+    if (typeof ground !== 'string') return { allowed, reason: AccessReason.acl, acl: ground };
+    return { allowed, reason: AccessReason[ground === 'noMetadata' ? 'noMatch' : ground] };
+  },
+});
 
 function filterOf(filter: Partial<Acl> = {}): AclFilter {
   return {

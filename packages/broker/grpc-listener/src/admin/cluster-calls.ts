@@ -4,43 +4,44 @@ import { awaitsSharedEnd, ErrorCode } from '@ottla/base';
 import type { Caller } from '@ottla/login';
 import { pairIdOf, whyNotPrimary } from '@ottla/metadata-core';
 import { topicNamed } from '@ottla/partitions';
-import type { DescribeClusterResponse, GetMetadataRequest, GetMetadataResponse, Node, TopicMetadata } from '@ottla/rpc';
+import { clusterService, type DescribeClusterResponse, type Node, type TopicMetadata } from '@ottla/rpc';
 import type { NodeDescription, TopicDescription } from '@ottla/services';
 import { identityOf } from '../cluster-identity.ts';
 import type { GrpcListenerParts } from '../listener-parts.ts';
 import { itemError } from '../proto-values.ts';
+import { type Calls, unaryCalls } from '../unary-call.ts';
 
-export async function getMetadata(
-  parts: GrpcListenerParts,
-  caller: Caller,
-  request: GetMetadataRequest,
-): Promise<GetMetadataResponse> {
-  const requested = request.allTopics ? ('all' as const) : request.topics.map(topicNamed);
-  const outcomes =
-    request.allowAutoCreate && requested !== 'all' ? await parts.services.topics.ensure(caller, requested) : undefined;
-  const { clusterId, controllerId, nodes, version } = nodesFor(parts, caller);
-  const described = parts.services.topics.describeForRouting(caller, requested);
-  const topics = described.map((topic) => {
-    const creation = topic.name === undefined ? undefined : outcomes?.get(topic.name);
-    const why = creation === undefined || creation.code === 0 ? topic.outcome : creation;
-    return { ...metadataOf(topic, why), created: creation?.isNew === true ? true : undefined };
-  });
-  return { clusterId, controllerId, nodes, topics, version, identity: identityOf(parts.metadata.image()) };
-}
+export const clusterCalls: Calls = unaryCalls(clusterService, {
+  async getMetadata(parts, caller, request) {
+    const requested = request.allTopics ? ('all' as const) : request.topics.map(topicNamed);
+    const outcomes =
+      request.allowAutoCreate && requested !== 'all'
+        ? await parts.services.topics.ensure(caller, requested)
+        : undefined;
+    const { clusterId, controllerId, nodes, version } = nodesFor(parts, caller);
+    const described = parts.services.topics.describeForRouting(caller, requested);
+    const topics = described.map((topic) => {
+      const creation = topic.name === undefined ? undefined : outcomes?.get(topic.name);
+      const why = creation === undefined || creation.code === 0 ? topic.outcome : creation;
+      return { ...metadataOf(topic, why), created: creation?.isNew === true ? true : undefined };
+    });
+    return { clusterId, controllerId, nodes, topics, version, identity: identityOf(parts.metadata.image()) };
+  },
 
-export async function describeCluster(parts: GrpcListenerParts, caller: Caller): Promise<DescribeClusterResponse> {
-  const image = parts.metadata.image();
-  const { originClusterId } = image.cluster;
-  const pairId = pairIdOf(image);
-  return {
-    ...nodesFor(parts, caller),
-    identity: identityOf(image),
-    ...(originClusterId !== undefined && { originClusterId }),
-    ...(pairId !== undefined && { pairId }),
-    ...(image.standby?.phase.startsWith('drill') === true && { inDrill: true }),
-    ...(whyNotPrimary(image) !== undefined && { notPrimary: true }),
-  };
-}
+  async describeCluster(parts, caller) {
+    const image = parts.metadata.image();
+    const { originClusterId } = image.cluster;
+    const pairId = pairIdOf(image);
+    return {
+      ...nodesFor(parts, caller),
+      identity: identityOf(image),
+      ...(originClusterId !== undefined && { originClusterId }),
+      ...(pairId !== undefined && { pairId }),
+      ...(image.standby?.phase.startsWith('drill') === true && { inDrill: true }),
+      ...(whyNotPrimary(image) !== undefined && { notPrimary: true }),
+    };
+  },
+});
 
 /** The nodes with their addresses for the caller. If it came `through` a named listener, only nodes with that listener are listed. */
 function nodesFor({ services }: GrpcListenerParts, { through }: Caller): DescribeClusterResponse {

@@ -1,61 +1,51 @@
 /** The calls of the `Admin` service about configs. */
 import { ErrorCode, type SettingKind } from '@ottla/base';
-import type { Caller } from '@ottla/login';
 import { type ConfigOperation, ConfigResourceType, type NamedResource } from '@ottla/metadata-core';
 import {
-  type AlterConfigsRequest,
-  type AlterConfigsResponse,
+  adminService,
   type ConfigChange,
   ConfigType,
-  type DescribeConfigsRequest,
-  type DescribeConfigsResponse,
   type ConfigDescription as WireConfig,
   ConfigOperation as WireOperation,
   type ConfigResource as WireResource,
   ConfigResourceType as WireResourceType,
 } from '@ottla/rpc';
 import type { ConfigDescription } from '@ottla/services';
-import type { GrpcListenerParts } from '../listener-parts.ts';
 import { failureOf, itemError } from '../proto-values.ts';
+import { type Calls, unaryCalls } from '../unary-call.ts';
 
-export async function describeConfigs(
-  parts: GrpcListenerParts,
-  caller: Caller,
-  request: DescribeConfigsRequest,
-): Promise<DescribeConfigsResponse> {
-  const requested = request.resources.map(({ resource, names }) => ({
-    ...resourceOf(resource),
-    names: names.length === 0 ? undefined : names,
-  }));
-  const found = parts.services.configs.describe(caller, requested);
-  return {
-    results: found.map(({ outcome, configs }, slot) => ({
-      resource: request.resources[slot]?.resource,
-      error: itemError(outcome.code, outcome.message),
-      configs: configs.map(wireConfig),
-    })),
-  };
-}
-
-export async function alterConfigs(
-  parts: GrpcListenerParts,
-  caller: Caller,
-  request: AlterConfigsRequest,
-): Promise<AlterConfigsResponse> {
-  const altered = await parts.services.configs.alter(caller, {
-    resources: request.resources.map(({ resource, changes }) => ({
+export const configCalls: Calls = unaryCalls(adminService, {
+  async describeConfigs(parts, caller, request) {
+    const requested = request.resources.map(({ resource, names }) => ({
       ...resourceOf(resource),
-      changes: changes.map(operationOf),
-    })),
-    validateOnly: request.validateOnly,
-  });
-  return {
-    results: altered.map(({ outcome }, slot) => ({
-      resource: request.resources[slot]?.resource,
-      error: itemError(outcome.code, outcome.message),
-    })),
-  };
-}
+      names: names.length === 0 ? undefined : names,
+    }));
+    const found = parts.services.configs.describe(caller, requested);
+    return {
+      results: found.map(({ outcome, configs }, slot) => ({
+        resource: request.resources[slot]?.resource,
+        error: itemError(outcome.code, outcome.message),
+        configs: configs.map(wireConfig),
+      })),
+    };
+  },
+
+  async alterConfigs(parts, caller, request) {
+    const altered = await parts.services.configs.alter(caller, {
+      resources: request.resources.map(({ resource, changes }) => ({
+        ...resourceOf(resource),
+        changes: changes.map(operationOf),
+      })),
+      validateOnly: request.validateOnly,
+    });
+    return {
+      results: altered.map(({ outcome }, slot) => ({
+        resource: request.resources[slot]?.resource,
+        error: itemError(outcome.code, outcome.message),
+      })),
+    };
+  },
+});
 
 function resourceOf(resource: WireResource | undefined): NamedResource {
   switch (resource?.type) {

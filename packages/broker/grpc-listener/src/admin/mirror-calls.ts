@@ -1,25 +1,22 @@
 /** The calls of the `Mirrors` service. A mirror continuously copies topics and committed offsets from another cluster. */
-import type { RpcMethod, RpcRegistration } from '@ottla/base';
 import { mirrorsService } from '@ottla/rpc';
 import type { MirrorCalls } from '@ottla/services';
-import type { GrpcListenerParts } from '../listener-parts.ts';
 import { replyOf } from '../proto-values.ts';
-import { unary } from '../unary-call.ts';
+import { type Calls, type UnaryCall, unaryCalls } from '../unary-call.ts';
 
-export function mirrorRegistrations(parts: GrpcListenerParts): RpcRegistration[] {
-  const served = <Kind extends keyof MirrorCalls>(
-    kind: Kind,
-    method: RpcMethod<MirrorCalls[Kind]['request'], MirrorCalls[Kind]['response']>,
-  ): RpcRegistration =>
-    unary(parts, method, ({ services }, caller, request) => replyOf(services.mirrors.call(caller, kind, request)));
-  return [
-    unary(parts, mirrorsService.listMirrors, ({ services }, caller) => replyOf(services.mirrors.list(caller))),
-    served('check', mirrorsService.checkMirror),
-    served('create', mirrorsService.createMirror),
-    served('update', mirrorsService.updateMirror),
-    served('describe', mirrorsService.describeMirror),
-    served('verify', mirrorsService.verifyMirror),
-    served('promote', mirrorsService.promoteMirror),
-    served('delete', mirrorsService.deleteMirror),
-  ];
+export const mirrorCalls: Calls = unaryCalls(mirrorsService, {
+  listMirrors: ({ services }, caller) => replyOf(services.mirrors.list(caller)),
+  checkMirror: served('check'),
+  createMirror: served('create'),
+  updateMirror: served('update'),
+  describeMirror: served('describe'),
+  verifyMirror: served('verify'),
+  promoteMirror: served('promote'),
+  deleteMirror: served('delete'),
+});
+
+function served<Kind extends keyof MirrorCalls>(
+  kind: Kind,
+): UnaryCall<MirrorCalls[Kind]['request'], MirrorCalls[Kind]['response']> {
+  return ({ services }, caller, request) => replyOf(services.mirrors.call(caller, kind, request));
 }

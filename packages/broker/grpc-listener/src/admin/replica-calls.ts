@@ -1,56 +1,69 @@
 /** The calls of the `Replicas` service. */
 import { type BrokerId, ErrorCode } from '@ottla/base';
-import type { Caller } from '@ottla/login';
 import type { MoveAim, PartitionName as PlainName } from '@ottla/metadata-core';
 import {
   ElectionType,
-  type ElectLeadersRequest,
-  type ElectLeadersResponse,
-  type ListReassignmentsRequest,
-  type ListReassignmentsResponse,
   type PartitionName,
   type PartitionResult,
   type ProposeMovesRequest,
-  type ProposeMovesResponse,
-  type ReassignPartitionsRequest,
-  type ReassignPartitionsResponse,
+  replicasService,
 } from '@ottla/rpc';
 import type { PartitionResults } from '@ottla/services';
-import type { GrpcListenerParts } from '../listener-parts.ts';
 import { failureOf, itemError, replyOf } from '../proto-values.ts';
+import { type Calls, unaryCalls } from '../unary-call.ts';
 
-export async function electLeaders(
-  parts: GrpcListenerParts,
-  caller: Caller,
-  { type, partitions, allPartitions }: ElectLeadersRequest,
-): Promise<ElectLeadersResponse> {
-  if (type !== ElectionType.preferred && type !== ElectionType.unclean)
-    throw failureOf(ErrorCode.INVALID_REQUEST, 'the request has no type of election; set PREFERRED or UNCLEAN');
-  if (allPartitions && partitions.length > 0)
-    throw failureOf(ErrorCode.INVALID_REQUEST, 'the request is for all partitions and for some; choose one of them');
-  const electing = parts.services.replicas.electLeaders(caller, {
-    election: type === ElectionType.preferred ? 'preferred' : 'unclean',
-    partitions: allPartitions ? undefined : partitions.map((partition) => nameOf(partition)),
-  });
-  return { partitions: resultsOf(await replyOf(electing)) };
-}
+export const replicaCalls: Calls = unaryCalls(replicasService, {
+  async electLeaders(parts, caller, { type, partitions, allPartitions }) {
+    if (type !== ElectionType.preferred && type !== ElectionType.unclean)
+      throw failureOf(ErrorCode.INVALID_REQUEST, 'the request has no type of election; set PREFERRED or UNCLEAN');
+    if (allPartitions && partitions.length > 0)
+      throw failureOf(ErrorCode.INVALID_REQUEST, 'the request is for all partitions and for some; choose one of them');
+    const electing = parts.services.replicas.electLeaders(caller, {
+      election: type === ElectionType.preferred ? 'preferred' : 'unclean',
+      partitions: allPartitions ? undefined : partitions.map((partition) => nameOf(partition)),
+    });
+    return { partitions: resultsOf(await replyOf(electing)) };
+  },
 
-export async function proposeMoves(
-  parts: GrpcListenerParts,
-  caller: Caller,
-  { aim }: ProposeMovesRequest,
-): Promise<ProposeMovesResponse> {
-  if (aim === undefined) throw failureOf(ErrorCode.INVALID_REQUEST, 'the request has no aim; set one of them');
-  const proposed = parts.services.replicas.proposeMoves(caller, aimOf(aim));
-  if (!proposed.ok) throw failureOf(proposed.outcome.code, proposed.outcome.message);
-  return {
-    moves: proposed.moves.map(({ topic, partition, from, to }) => ({
-      partition: { topic, partition },
-      presentReplicaIds: from,
-      proposedReplicaIds: to,
-    })),
-  };
-}
+  async proposeMoves(parts, caller, { aim }) {
+    if (aim === undefined) throw failureOf(ErrorCode.INVALID_REQUEST, 'the request has no aim; set one of them');
+    const proposed = parts.services.replicas.proposeMoves(caller, aimOf(aim));
+    if (!proposed.ok) throw failureOf(proposed.outcome.code, proposed.outcome.message);
+    return {
+      moves: proposed.moves.map(({ topic, partition, from, to }) => ({
+        partition: { topic, partition },
+        presentReplicaIds: from,
+        proposedReplicaIds: to,
+      })),
+    };
+  },
+
+  async reassignPartitions(parts, caller, request) {
+    const { replicas } = parts.services;
+    const partitions = request.partitions.map(({ partition, replicaIds }) => ({
+      ...nameOf(partition),
+      replicas: replicaIds.length === 0 ? undefined : (replicaIds as readonly BrokerId[]),
+    }));
+    const placement = request.proposed === true ? undefined : 'manual';
+    const results = await replyOf(
+      replicas.reassign(caller, { partitions, allowReplicationFactorChange: true, placement }),
+    );
+    return { partitions: resultsOf(results) };
+  },
+
+  async listReassignments(parts, caller) {
+    const found = await replyOf(parts.services.replicas.reassignments(caller));
+    return {
+      partitions: found.map(({ topic, partition, state }) => ({
+        partition: { topic, partition },
+        replicaIds: state.replicas,
+        addingReplicaIds: state.reassignment?.adding ?? [],
+        removingReplicaIds: state.reassignment?.removing ?? [],
+        inSyncReplicaIds: state.isr,
+      })),
+    };
+  },
+});
 
 function aimOf(aim: NonNullable<ProposeMovesRequest['aim']>): MoveAim {
   switch (aim.kind) {
@@ -63,40 +76,6 @@ function aimOf(aim: NonNullable<ProposeMovesRequest['aim']>): MoveAim {
     case 'rebalance':
       return { kind: 'rebalance' };
   }
-}
-
-export async function reassignPartitions(
-  parts: GrpcListenerParts,
-  caller: Caller,
-  request: ReassignPartitionsRequest,
-): Promise<ReassignPartitionsResponse> {
-  const { replicas } = parts.services;
-  const partitions = request.partitions.map(({ partition, replicaIds }) => ({
-    ...nameOf(partition),
-    replicas: replicaIds.length === 0 ? undefined : (replicaIds as readonly BrokerId[]),
-  }));
-  const placement = request.proposed === true ? undefined : 'manual';
-  const results = await replyOf(
-    replicas.reassign(caller, { partitions, allowReplicationFactorChange: true, placement }),
-  );
-  return { partitions: resultsOf(results) };
-}
-
-export async function listReassignments(
-  parts: GrpcListenerParts,
-  caller: Caller,
-  _: ListReassignmentsRequest,
-): Promise<ListReassignmentsResponse> {
-  const found = await replyOf(parts.services.replicas.reassignments(caller));
-  return {
-    partitions: found.map(({ topic, partition, state }) => ({
-      partition: { topic, partition },
-      replicaIds: state.replicas,
-      addingReplicaIds: state.reassignment?.adding ?? [],
-      removingReplicaIds: state.reassignment?.removing ?? [],
-      inSyncReplicaIds: state.isr,
-    })),
-  };
 }
 
 function nameOf(name: PartitionName | undefined): PlainName {

@@ -3,21 +3,14 @@ import { type RpcCallInfo, RpcError, type RpcMethod, type RpcRegistration, serve
 import { serveUnary, sitesService, standbyService } from '@ottla/rpc';
 import type { BrokerServices } from '@ottla/services';
 import { clientOf } from '../authenticated.ts';
-import type { GrpcListenerParts } from '../listener-parts.ts';
 import { replyOf } from '../proto-values.ts';
-import { unary } from '../unary-call.ts';
+import { type Calls, unaryCalls } from '../unary-call.ts';
 
-export function standbyRegistrations(parts: GrpcListenerParts): RpcRegistration[] {
-  return [
-    unary(parts, standbyService.describeStandby, ({ services }, caller) => replyOf(services.standby.describe(caller))),
-    unary(parts, standbyService.pairSite, ({ services }, caller, request) =>
-      replyOf(services.standby.pair(caller, request)),
-    ),
-    unary(parts, standbyService.changeSite, ({ services }, caller, request) =>
-      replyOf(services.standby.change(caller, request)),
-    ),
-  ];
-}
+export const standbyCalls: Calls = unaryCalls(standbyService, {
+  describeStandby: ({ services }, caller) => replyOf(services.standby.describe(caller)),
+  pairSite: ({ services }, caller, request) => replyOf(services.standby.pair(caller, request)),
+  changeSite: ({ services }, caller, request) => replyOf(services.standby.change(caller, request)),
+});
 
 /**
  * The `Sites` service, which the other cluster of the pair calls. It authenticates with the pair's shared secret, before any message is

@@ -3,46 +3,85 @@
 import { type BrokerId, ErrorCode, type PartitionIndex } from '@ottla/base';
 import type { Caller } from '@ottla/login';
 import type { NewTopic as PlannedTopic, TopicReference } from '@ottla/metadata-core';
-import type {
-  CreatePartitionsRequest,
-  CreatePartitionsResponse,
-  CreateTopicsRequest,
-  CreateTopicsResponse,
-  DeleteTopicsRequest,
-  DeleteTopicsResponse,
-  DescribeTopicsRequest,
-  DescribeTopicsResponse,
-  ListTopicsRequest,
-  ListTopicsResponse,
-  NewTopic,
-  TopicReference as WireReference,
-  TopicDescription as WireTopic,
+import {
+  adminService,
+  type NewTopic,
+  type TopicReference as WireReference,
+  type TopicDescription as WireTopic,
 } from '@ottla/rpc';
 import type { TopicDescription } from '@ottla/services';
 import { adminWaitMsDefault } from '../limits.ts';
 import type { GrpcListenerParts } from '../listener-parts.ts';
 import { failureOf, itemError, topicReference } from '../proto-values.ts';
+import { type Calls, unaryCalls } from '../unary-call.ts';
 
-export async function createTopics(
-  parts: GrpcListenerParts,
-  caller: Caller,
-  request: CreateTopicsRequest,
-): Promise<CreateTopicsResponse> {
-  const created = await parts.services.topics.create(caller, {
-    topics: request.topics.map(plannedTopic),
-    validateOnly: request.validateOnly,
-    timeoutMs: request.timeoutMs > 0 ? request.timeoutMs : adminWaitMsDefault,
-  });
-  return {
-    topics: created.map((topic) => ({
-      name: topic.name,
-      error: itemError(topic.outcome.code, topic.outcome.message),
-      topicId: topic.topicId,
-      numPartitions: topic.partitions,
-      replicationFactor: topic.replicationFactor,
-    })),
-  };
-}
+export const topicCalls: Calls = unaryCalls(adminService, {
+  async createTopics(parts, caller, request) {
+    const created = await parts.services.topics.create(caller, {
+      topics: request.topics.map(plannedTopic),
+      validateOnly: request.validateOnly,
+      timeoutMs: request.timeoutMs > 0 ? request.timeoutMs : adminWaitMsDefault,
+    });
+    return {
+      topics: created.map((topic) => ({
+        name: topic.name,
+        error: itemError(topic.outcome.code, topic.outcome.message),
+        topicId: topic.topicId,
+        numPartitions: topic.partitions,
+        replicationFactor: topic.replicationFactor,
+      })),
+    };
+  },
+
+  async deleteTopics(parts, caller, request) {
+    const deleted = await parts.services.topics.delete(caller, request.topics.map(referenceOf));
+    return {
+      topics: deleted.map(({ name, topicId, outcome }) => ({
+        name: name ?? '',
+        topicId,
+        error: itemError(outcome.code, outcome.message),
+      })),
+    };
+  },
+
+  async listTopics(parts, caller, request) {
+    const topics = parts.services.topics
+      .describe(caller, 'all')
+      .filter((topic) => request.includeInternal || !topic.internal)
+      .map((topic) => ({
+        name: topic.name ?? '',
+        topicId: topic.topicId,
+        internal: topic.internal,
+        numPartitions: topic.partitions.length,
+        replicationFactor: topic.partitions[0]?.replicas.length ?? 0,
+      }));
+    return { topics };
+  },
+
+  async describeTopics(parts, caller, request) {
+    const isAll = request.topics.length === 0;
+    const topics = parts.services.topics.describe(caller, isAll ? 'all' : request.topics.map(referenceOf));
+    return { topics: topics.map((topic) => described(parts, caller, topic)) };
+  },
+
+  async createPartitions(parts, caller, request) {
+    const grown = await parts.services.topics.grow(caller, {
+      topics: request.topics.map((topic) => ({
+        name: topic.topic,
+        count: topic.totalCount,
+        assignments:
+          topic.assignments.length === 0
+            ? undefined
+            : topic.assignments.map(({ nodeIds }) => nodeIds as readonly BrokerId[]),
+      })),
+      validateOnly: request.validateOnly,
+      timeoutMs: request.timeoutMs > 0 ? request.timeoutMs : adminWaitMsDefault,
+    });
+    return {
+      topics: grown.map(({ name, outcome }) => ({ topic: name, error: itemError(outcome.code, outcome.message) })),
+    };
+  },
+});
 
 /** In /proto, 0 stands for an unset number. The defaults of the cluster then apply. */
 function plannedTopic(topic: NewTopic): PlannedTopic {
@@ -58,55 +97,12 @@ function plannedTopic(topic: NewTopic): PlannedTopic {
   };
 }
 
-export async function deleteTopics(
-  parts: GrpcListenerParts,
-  caller: Caller,
-  request: DeleteTopicsRequest,
-): Promise<DeleteTopicsResponse> {
-  const deleted = await parts.services.topics.delete(caller, request.topics.map(referenceOf));
-  return {
-    topics: deleted.map(({ name, topicId, outcome }) => ({
-      name: name ?? '',
-      topicId,
-      error: itemError(outcome.code, outcome.message),
-    })),
-  };
-}
-
 function referenceOf(reference: WireReference): TopicReference {
   const { topic } = reference;
   if (topic === undefined) {
     throw failureOf(ErrorCode.INVALID_REQUEST, 'a topic of the request has neither name nor id; set one of them');
   }
   return topic.kind === 'name' ? topicReference(topic.value) : topicReference('', topic.value);
-}
-
-export async function listTopics(
-  parts: GrpcListenerParts,
-  caller: Caller,
-  request: ListTopicsRequest,
-): Promise<ListTopicsResponse> {
-  const topics = parts.services.topics
-    .describe(caller, 'all')
-    .filter((topic) => request.includeInternal || !topic.internal)
-    .map((topic) => ({
-      name: topic.name ?? '',
-      topicId: topic.topicId,
-      internal: topic.internal,
-      numPartitions: topic.partitions.length,
-      replicationFactor: topic.partitions[0]?.replicas.length ?? 0,
-    }));
-  return { topics };
-}
-
-export async function describeTopics(
-  parts: GrpcListenerParts,
-  caller: Caller,
-  request: DescribeTopicsRequest,
-): Promise<DescribeTopicsResponse> {
-  const isAll = request.topics.length === 0;
-  const topics = parts.services.topics.describe(caller, isAll ? 'all' : request.topics.map(referenceOf));
-  return { topics: topics.map((topic) => described(parts, caller, topic)) };
 }
 
 function described(parts: GrpcListenerParts, caller: Caller, topic: TopicDescription): WireTopic {
@@ -143,26 +139,4 @@ function described(parts: GrpcListenerParts, caller: Caller, topic: TopicDescrip
 function ownConfigs(parts: GrpcListenerParts, caller: Caller, topic: TopicDescription): WireTopic['configs'] {
   if (topic.name === undefined || topic.outcome.code !== ErrorCode.NONE) return [];
   return parts.services.configs.setOnTopic(caller, topic.name).map(({ name, value }) => ({ name, value: value ?? '' }));
-}
-
-export async function createPartitions(
-  parts: GrpcListenerParts,
-  caller: Caller,
-  request: CreatePartitionsRequest,
-): Promise<CreatePartitionsResponse> {
-  const grown = await parts.services.topics.grow(caller, {
-    topics: request.topics.map((topic) => ({
-      name: topic.topic,
-      count: topic.totalCount,
-      assignments:
-        topic.assignments.length === 0
-          ? undefined
-          : topic.assignments.map(({ nodeIds }) => nodeIds as readonly BrokerId[]),
-    })),
-    validateOnly: request.validateOnly,
-    timeoutMs: request.timeoutMs > 0 ? request.timeoutMs : adminWaitMsDefault,
-  });
-  return {
-    topics: grown.map(({ name, outcome }) => ({ topic: name, error: itemError(outcome.code, outcome.message) })),
-  };
 }

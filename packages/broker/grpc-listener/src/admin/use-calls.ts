@@ -1,16 +1,12 @@
 /** The service `Uses`. */
-import type { RpcRegistration } from '@ottla/base';
 import { usesService } from '@ottla/rpc';
-import type { GrpcListenerParts } from '../listener-parts.ts';
 import { replyOf } from '../proto-values.ts';
-import { unary } from '../unary-call.ts';
+import { type Calls, unaryCalls } from '../unary-call.ts';
 
-export function useRegistrations(parts: GrpcListenerParts): RpcRegistration[] {
-  return [
-    unary(parts, usesService.listUses, ({ services }, caller, { topics }) => services.uses.list(caller, topics)),
-    unary(parts, usesService.declareUses, async ({ services }, caller, request) => {
-      await replyOf(services.uses.declare(caller, request));
-      return {};
-    }),
-  ];
-}
+export const useCalls: Calls = unaryCalls(usesService, {
+  listUses: ({ services }, caller, { topics }) => services.uses.list(caller, topics),
+  async declareUses({ services }, caller, request) {
+    await replyOf(services.uses.declare(caller, request));
+    return {};
+  },
+});

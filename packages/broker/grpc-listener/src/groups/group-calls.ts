@@ -3,62 +3,87 @@ import { ErrorCode } from '@ottla/base';
 import type { GroupReplies, ListedGroup } from '@ottla/coordinators';
 import { decodeConsumerProtocolAssignment, ProtocolError, Reader } from '@ottla/kafka-protocol';
 import type { Caller } from '@ottla/login';
-import type {
-  DeleteGroupOffsetsRequest,
-  DeleteGroupOffsetsResponse,
-  DeleteGroupsRequest,
-  DeleteGroupsResponse,
-  DescribeGroupsRequest,
-  DescribeGroupsResponse,
-  FindCoordinatorsRequest,
-  FindCoordinatorsResponse,
-  GroupDescription,
-  GroupPartition,
-  ItemError,
-  ListGroupsRequest,
-  ListGroupsResponse,
-  SetGroupOffsetsRequest,
-  SetGroupOffsetsResponse,
+import {
+  type GroupDescription,
+  type GroupPartition,
+  groupsService,
+  type ItemError,
+  type SetGroupOffsetsResponse,
 } from '@ottla/rpc';
 import { type OffsetResult, resultOf } from '@ottla/services';
 import { lacking, type Rights } from '../lacking.ts';
 import type { GrpcListenerParts } from '../listener-parts.ts';
 import { failureOf, itemError, replyOf, topicReference } from '../proto-values.ts';
+import { type Calls, unaryCalls } from '../unary-call.ts';
 import { mustRunCoordinators } from './coordinator-node.ts';
 
-export async function findCoordinators(
-  { services, metadata }: GrpcListenerParts,
-  caller: Caller,
-  { groupIds }: FindCoordinatorsRequest,
-): Promise<FindCoordinatorsResponse> {
-  mustRunCoordinators(metadata);
-  const coordinators = await Promise.all(
-    groupIds.map(async (groupId) => {
-      const { error, message, nodeId, partition } = await services.groups.findCoordinator(caller, groupId);
-      return { groupId, error: itemError(error, message), nodeId, partition };
-    }),
-  );
-  return { coordinators };
-}
+export const groupCalls: Calls = unaryCalls(groupsService, {
+  async findCoordinators({ services, metadata }, caller, { groupIds }) {
+    mustRunCoordinators(metadata);
+    const coordinators = await Promise.all(
+      groupIds.map(async (groupId) => {
+        const { error, message, nodeId, partition } = await services.groups.findCoordinator(caller, groupId);
+        return { groupId, error: itemError(error, message), nodeId, partition };
+      }),
+    );
+    return { coordinators };
+  },
 
-export async function listGroups(
-  { services, metadata }: GrpcListenerParts,
-  caller: Caller,
-  _request: ListGroupsRequest,
-): Promise<ListGroupsResponse> {
-  mustRunCoordinators(metadata);
-  const listed = await replyOf(resultOf<readonly ListedGroup[]>((respond) => services.groups.list(caller, respond)));
-  return { groups: listed.map(({ groupId, state, protocolType }) => ({ groupId, state, protocolType })) };
-}
+  async listGroups({ services, metadata }, caller) {
+    mustRunCoordinators(metadata);
+    const listed = await replyOf(resultOf<readonly ListedGroup[]>((respond) => services.groups.list(caller, respond)));
+    return { groups: listed.map(({ groupId, state, protocolType }) => ({ groupId, state, protocolType })) };
+  },
 
-export async function describeGroups(
-  parts: GrpcListenerParts,
-  caller: Caller,
-  { groupIds }: DescribeGroupsRequest,
-): Promise<DescribeGroupsResponse> {
-  mustRunCoordinators(parts.metadata);
-  return { groups: await Promise.all(groupIds.map((groupId) => describeOne(parts, caller, groupId))) };
-}
+  async describeGroups(parts, caller, { groupIds }) {
+    mustRunCoordinators(parts.metadata);
+    return { groups: await Promise.all(groupIds.map((groupId) => describeOne(parts, caller, groupId))) };
+  },
+
+  async deleteGroups(parts, caller, { groupIds }) {
+    const groups = await Promise.all(
+      groupIds.map(async (groupId) => {
+        const result = await resultOf<ErrorCode>((respond) => parts.services.groups.delete(caller, groupId, respond));
+        return {
+          groupId,
+          error: groupError(parts, caller, result.ok ? result.reply : result.outcome.code, {
+            group: ['delete', groupId],
+          }),
+        };
+      }),
+    );
+    return { groups };
+  },
+
+  async setGroupOffsets(parts, caller, { groupId, offsets }) {
+    if (offsets.some(({ offset }) => offset < 0))
+      throw failureOf(ErrorCode.INVALID_REQUEST, 'an offset of the request is negative');
+    const items = offsets.map(({ topic, ...item }) => ({ ...item, topic: topicReference(topic) }));
+    const result = await resultOf<readonly ErrorCode[]>((respond) =>
+      parts.services.groupOffsets.set(caller, { groupId, offsets: items }, respond),
+    );
+    // A share group refuses commits with this code. It has start offsets instead.
+    if (result.ok && result.reply.includes(ErrorCode.GROUP_ID_NOT_FOUND)) {
+      const set = await parts.services.queues.groups.setOffsets(caller, groupId, offsets);
+      const codes = set.ok ? set.reply.map(({ error }) => error) : offsets.map(() => set.outcome.code);
+      return { offsets: resultsOf(parts, caller, { partitions: offsets, codes, group: ['read', groupId] }) };
+    }
+    // A group with members rejects an administrator's commit as UNKNOWN_MEMBER_ID. Report the real cause, NON_EMPTY_GROUP.
+    const codes = result.ok
+      ? result.reply.map((code) => (code === ErrorCode.UNKNOWN_MEMBER_ID ? ErrorCode.NON_EMPTY_GROUP : code))
+      : offsets.map(() => result.outcome.code);
+    return { offsets: resultsOf(parts, caller, { partitions: offsets, codes, group: ['read', groupId] }) };
+  },
+
+  async deleteGroupOffsets(parts, caller, { groupId, partitions }) {
+    const items = partitions.map(({ topic, partition }) => ({ topic: topicReference(topic), partition }));
+    const result = await resultOf<readonly ErrorCode[]>((respond) =>
+      parts.services.groupOffsets.delete(caller, { groupId, partitions: items }, respond),
+    );
+    const codes = result.ok ? result.reply : partitions.map(() => result.outcome.code);
+    return { partitions: resultsOf(parts, caller, { partitions, codes, group: ['delete', groupId] }) };
+  },
+});
 
 /** Describes a group of any kind with its committed offsets. It tries classic, then server-side assignment, then share groups. */
 async function describeOne(parts: GrpcListenerParts, caller: Caller, groupId: string): Promise<GroupDescription> {
@@ -169,62 +194,6 @@ function assignedPartitions(assignment: Uint8Array): readonly GroupPartition[] {
     if (error instanceof ProtocolError) return [];
     throw error;
   }
-}
-
-export async function deleteGroups(
-  parts: GrpcListenerParts,
-  caller: Caller,
-  { groupIds }: DeleteGroupsRequest,
-): Promise<DeleteGroupsResponse> {
-  const groups = await Promise.all(
-    groupIds.map(async (groupId) => {
-      const result = await resultOf<ErrorCode>((respond) => parts.services.groups.delete(caller, groupId, respond));
-      return {
-        groupId,
-        error: groupError(parts, caller, result.ok ? result.reply : result.outcome.code, {
-          group: ['delete', groupId],
-        }),
-      };
-    }),
-  );
-  return { groups };
-}
-
-export async function setGroupOffsets(
-  parts: GrpcListenerParts,
-  caller: Caller,
-  { groupId, offsets }: SetGroupOffsetsRequest,
-): Promise<SetGroupOffsetsResponse> {
-  if (offsets.some(({ offset }) => offset < 0))
-    throw failureOf(ErrorCode.INVALID_REQUEST, 'an offset of the request is negative');
-  const items = offsets.map(({ topic, ...item }) => ({ ...item, topic: topicReference(topic) }));
-  const result = await resultOf<readonly ErrorCode[]>((respond) =>
-    parts.services.groupOffsets.set(caller, { groupId, offsets: items }, respond),
-  );
-  // A share group refuses commits with this code. It has start offsets instead.
-  if (result.ok && result.reply.includes(ErrorCode.GROUP_ID_NOT_FOUND)) {
-    const set = await parts.services.queues.groups.setOffsets(caller, groupId, offsets);
-    const codes = set.ok ? set.reply.map(({ error }) => error) : offsets.map(() => set.outcome.code);
-    return { offsets: resultsOf(parts, caller, { partitions: offsets, codes, group: ['read', groupId] }) };
-  }
-  // A group with members rejects an administrator's commit as UNKNOWN_MEMBER_ID. Report the real cause, NON_EMPTY_GROUP.
-  const codes = result.ok
-    ? result.reply.map((code) => (code === ErrorCode.UNKNOWN_MEMBER_ID ? ErrorCode.NON_EMPTY_GROUP : code))
-    : offsets.map(() => result.outcome.code);
-  return { offsets: resultsOf(parts, caller, { partitions: offsets, codes, group: ['read', groupId] }) };
-}
-
-export async function deleteGroupOffsets(
-  parts: GrpcListenerParts,
-  caller: Caller,
-  { groupId, partitions }: DeleteGroupOffsetsRequest,
-): Promise<DeleteGroupOffsetsResponse> {
-  const items = partitions.map(({ topic, partition }) => ({ topic: topicReference(topic), partition }));
-  const result = await resultOf<readonly ErrorCode[]>((respond) =>
-    parts.services.groupOffsets.delete(caller, { groupId, partitions: items }, respond),
-  );
-  const codes = result.ok ? result.reply : partitions.map(() => result.outcome.code);
-  return { partitions: resultsOf(parts, caller, { partitions, codes, group: ['delete', groupId] }) };
 }
 
 interface OffsetCodes {
