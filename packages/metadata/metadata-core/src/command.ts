@@ -2,7 +2,6 @@
 import { CreateAcls, type CreateAclsReply, DeleteAcls, type DeleteAclsReply } from './acls/commands.ts';
 import {
   AdvanceTopicRestore,
-  type ArchiveReply,
   BeginTopicRestore,
   ChangeArchive,
   ChangeBucket,
@@ -13,22 +12,19 @@ import {
   RegisterBroker,
   type RegisterBrokerReply,
   ReportMark,
-  type ReportMarkReply,
   SetBrokerState,
-  type SetBrokerStateReply,
   UnregisterBroker,
-  type UnregisterBrokerReply,
 } from './brokers/commands.ts';
 import { type TypeOf, union } from './checks.ts';
-import { ReportProtections, type ReportProtectionsReply } from './cluster/plan-protections.ts';
+import { ReportProtections } from './cluster/plan-protections.ts';
 import { AlterConfigs, type AlterConfigsReply, IncrementalAlterConfigs } from './config-changes/commands.ts';
 import { AlterCredentials, type AlterCredentialsReply } from './credentials/commands.ts';
-import { Campaign, type CampaignReply, Resign, type ResignReply } from './elections/commands.ts';
-import { InitialiseCluster, type InitialiseClusterReply } from './features/cluster.ts';
+import { Campaign, type CampaignReply, Resign } from './elections/commands.ts';
+import { InitialiseCluster } from './features/cluster.ts';
 import { UpdateFeatures, type UpdateFeaturesReply } from './features/feature.ts';
-import { BeginGeneration, type BeginGenerationReply, ReportSharedEnds } from './generation/commands.ts';
+import { BeginGeneration, ReportSharedEnds } from './generation/commands.ts';
 import { Transact, type TransactReply } from './keys/commands.ts';
-import { ChangeMirror, type ChangeMirrorReply } from './mirrors/commands.ts';
+import { ChangeMirror } from './mirrors/commands.ts';
 import {
   ChangePartition,
   type ChangePartitionReply,
@@ -41,18 +37,18 @@ import {
   BalanceLeaders,
   type BalanceLeadersReply,
   CompareLogs,
-  type CompareLogsReply,
   ContinueElections,
   type ContinueElectionsReply,
   ElectLeaders,
   type ElectLeadersReply,
 } from './partitions/election-commands.ts';
 import { ReassignPartitions, type ReassignPartitionsReply } from './partitions/reassignment-commands.ts';
+import type { OutcomeReply } from './plan-context.ts';
 import { AllocateProducerIds, type AllocateProducerIdsReply } from './producer-ids/commands.ts';
 import { AlterQuotas, type AlterQuotasReply } from './quotas/commands.ts';
 import { ChangeRegistry, type ChangeRegistryReply } from './schemas/commands.ts';
 import { EndSessions, type EndSessionsReply, OpenSession, type OpenSessionReply } from './sessions/commands.ts';
-import { ChangeStandby, type ChangeStandbyReply } from './standby/commands.ts';
+import { ChangeStandby } from './standby/commands.ts';
 import { CreateTopics, type CreateTopicsReply, DeleteTopics, type DeleteTopicsReply } from './topics/commands.ts';
 
 export const MetadataCommand = union(
@@ -100,12 +96,11 @@ export const MetadataCommand = union(
 export type MetadataCommand = TypeOf<typeof MetadataCommand>;
 
 /** The reply to each kind of command. */
-export interface RepliesByKind {
-  readonly initialiseCluster: InitialiseClusterReply;
+export type RepliesByKind = Record<Exclude<MetadataCommand['kind'], keyof OwnReplies>, OutcomeReply> & OwnReplies;
+
+/** The replies that have more than an outcome. */
+interface OwnReplies {
   readonly registerBroker: RegisterBrokerReply;
-  readonly unregisterBroker: UnregisterBrokerReply;
-  readonly setBrokerState: SetBrokerStateReply;
-  readonly reportMark: ReportMarkReply;
   readonly createTopics: CreateTopicsReply;
   readonly deleteTopics: DeleteTopicsReply;
   readonly createPartitions: CreatePartitionsReply;
@@ -114,7 +109,6 @@ export interface RepliesByKind {
   readonly electLeaders: ElectLeadersReply;
   readonly balanceLeaders: BalanceLeadersReply;
   readonly continueElections: ContinueElectionsReply;
-  readonly compareLogs: CompareLogsReply;
   readonly reassignPartitions: ReassignPartitionsReply;
   readonly incrementalAlterConfigs: AlterConfigsReply;
   readonly alterConfigs: AlterConfigsReply;
@@ -124,23 +118,11 @@ export interface RepliesByKind {
   readonly endSessions: EndSessionsReply;
   readonly transact: TransactReply;
   readonly campaign: CampaignReply;
-  readonly resign: ResignReply;
   readonly createAcls: CreateAclsReply;
   readonly deleteAcls: DeleteAclsReply;
-  readonly reportProtections: ReportProtectionsReply;
   readonly alterCredentials: AlterCredentialsReply;
   readonly updateFeatures: UpdateFeaturesReply;
-  readonly changeArchive: ArchiveReply;
-  readonly raiseArchiveStart: ArchiveReply;
-  readonly changeBucket: ArchiveReply;
-  readonly beginTopicRestore: ArchiveReply;
-  readonly advanceTopicRestore: ArchiveReply;
-  readonly changeMirror: ChangeMirrorReply;
-  readonly changeStandby: ChangeStandbyReply;
   readonly changeRegistry: ChangeRegistryReply;
-  readonly sealTopic: ArchiveReply;
-  readonly reportSharedEnds: BeginGenerationReply;
-  readonly beginGeneration: BeginGenerationReply;
 }
 
 export type ReplyTo<Command extends MetadataCommand> = RepliesByKind[Command['kind']];

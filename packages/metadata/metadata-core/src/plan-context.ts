@@ -1,4 +1,4 @@
-import type { BrokerId, TopicId } from '@ottla/base';
+import { type BrokerId, type ProtocolOutcome, success, type TopicId } from '@ottla/base';
 import type { NodeDefaults } from './configs/effective-config.ts';
 import type { MetadataRecord } from './record.ts';
 
@@ -21,8 +21,23 @@ export interface PlanContext {
   readonly isSilent?: (id: BrokerId) => boolean;
 }
 
+/** The reply of most commands. */
+export interface OutcomeReply {
+  readonly outcome: ProtocolOutcome;
+}
+
 /** The records of a command, and its reply. The reply is valid when the records are committed. */
-export interface Plan<Reply> {
+export interface Plan<Reply = OutcomeReply> {
   readonly records: readonly MetadataRecord[];
   readonly reply: Reply;
+}
+
+/** The plan of a command that writes nothing, because it is refused or already done. */
+export function unchanged(outcome: ProtocolOutcome): Plan {
+  return { records: [], reply: { outcome } };
+}
+
+/** The plan of a command that succeeds with these records. */
+export function accepted(records: readonly MetadataRecord[]): Plan {
+  return { records, reply: { outcome: success } };
 }

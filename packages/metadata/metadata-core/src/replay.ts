@@ -5,7 +5,6 @@
 import { unreachable } from '@ottla/base';
 import type { MetadataImage } from './image.ts';
 import type { MetadataRecord, RecordOf } from './record.ts';
-import { replayAclSet } from './replay/acls.ts';
 import {
   replayEpochsReserved,
   replayRegistered,
@@ -15,13 +14,10 @@ import {
   replayUnregistered,
 } from './replay/brokers.ts';
 import { replayCluster, replayFeatureLevel, replayProducerIds } from './replay/cluster.ts';
-import { replayConfigSet } from './replay/configs.ts';
 import { replayCoordination } from './replay/coordination.ts';
-import { replayCredentialDeleted, replayCredentialSet } from './replay/credentials.ts';
 import { replayGenerationBegun, replayGenerationReached } from './replay/generation.ts';
 import { replayMirror } from './replay/mirrors.ts';
 import { replayPartitionsSet } from './replay/partitions.ts';
-import { replayQuotaSet } from './replay/quotas.ts';
 import { replayRegistry } from './replay/schemas.ts';
 import { replayStandby } from './replay/standby.ts';
 import {
@@ -33,7 +29,11 @@ import {
   replayTopicLife,
   replayTopicSeal,
 } from './replay/topics.ts';
+import { aclKey } from './state/acl.ts';
 import { archiveKey } from './state/archive.ts';
+import { configKey } from './state/config-resource.ts';
+import { credentialKey, firstUser } from './state/credential.ts';
+import { quotaKey } from './state/quota-entity.ts';
 import { replayRequestDone } from './state/request-names.ts';
 
 /** The image after this record. */
@@ -147,4 +147,41 @@ export function replayAll(image: MetadataImage, records: Iterable<MetadataRecord
     else next = replay(next, record);
   }
   return replayPartitionsSet(next, run);
+}
+
+function replayCredentialSet(image: MetadataImage, { credential }: RecordOf<'credentialSet'>): MetadataImage {
+  return { ...image, credentials: image.credentials.set(credentialKey(credential), credential) };
+}
+
+function replayCredentialDeleted(image: MetadataImage, record: RecordOf<'credentialDeleted'>): MetadataImage {
+  const cluster = record.user === firstUser ? { ...image.cluster, wasFirstUserDeleted: true as const } : image.cluster;
+  return { ...image, cluster, credentials: image.credentials.delete(credentialKey(record)) };
+}
+
+/** Sets or deletes one quota. Names stay in order, so that equal quotas also have the same iteration order. */
+function replayQuotaSet(image: MetadataImage, record: RecordOf<'quotaSet'>): MetadataImage {
+  const key = quotaKey(record.entity);
+  const limits = new Map(image.quotas.get(key)?.limits);
+  limits.delete(record.name);
+  if (record.value !== undefined) limits.set(record.name, record.value);
+  if (limits.size === 0) return { ...image, quotas: image.quotas.delete(key) };
+  const ordered = new Map([...limits].sort(([a], [b]) => (a < b ? -1 : 1)));
+  return { ...image, quotas: image.quotas.set(key, { entity: record.entity, limits: ordered }) };
+}
+
+/** Sets or deletes one value. Names stay in order, so that equal configs also have the same iteration order. */
+function replayConfigSet(image: MetadataImage, record: RecordOf<'configSet'>): MetadataImage {
+  const key = configKey(record.resource);
+  const values = new Map(image.configs.get(key));
+  values.delete(record.name);
+  if (record.value !== undefined) values.set(record.name, record.value);
+  if (values.size === 0) return { ...image, configs: image.configs.delete(key) };
+  const ordered = new Map([...values].sort(([a], [b]) => (a < b ? -1 : 1)));
+  return { ...image, configs: image.configs.set(key, ordered) };
+}
+
+function replayAclSet(image: MetadataImage, { acl, present }: RecordOf<'aclSet'>): MetadataImage {
+  const key = aclKey(acl);
+  if (!present) return { ...image, acls: image.acls.delete(key) };
+  return image.acls.has(key) ? image : { ...image, acls: image.acls.set(key, acl) };
 }

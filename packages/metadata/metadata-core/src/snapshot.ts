@@ -11,7 +11,7 @@ import { linkRecords, topicMirrorRecords } from './replay/mirrors.ts';
 import { registryRecords } from './replay/schemas.ts';
 import { standbyRecords } from './replay/standby.ts';
 import { archiveKey } from './state/archive.ts';
-import { configKey, resourceOfKey } from './state/config-resource.ts';
+import { resourceOfKey } from './state/config-resource.ts';
 import type { CoordinationState } from './state/coordination-state.ts';
 import { firstUser, ScramMechanism } from './state/credential.ts';
 import { deletionsInOrder } from './state/deleted-topics.ts';
@@ -36,18 +36,19 @@ export function* snapshotRecords(image: MetadataImage): IterableIterator<Metadat
   // Deleted topics are remembered. Earlier versions ignore the deletion of an unknown topic, so this needs no feature level.
   for (const [topicId, name] of deletionsInOrder(image.deletedTopics))
     yield { kind: 'topicDeleted', topicId, ...(name !== '' && { name }) };
-  for (const id of sorted(image.topics.keys())) yield* topicRecords(image, id);
-  for (const key of sorted(image.configs.keys())) yield* configRecords(image, key);
-  for (const key of sorted(image.quotas.keys())) yield* quotaRecords(image, key);
+  for (const id of [...image.topics.keys()].sort()) yield* topicRecords(image, id);
+  for (const [key, values] of byKey(image.configs))
+    for (const [name, value] of values) yield { kind: 'configSet', resource: resourceOfKey(key), name, value };
+  for (const [, { entity, limits }] of byKey(image.quotas))
+    for (const [name, value] of limits) yield { kind: 'quotaSet', entity, name, value };
   if (image.nextProducerId > 0) yield { kind: 'producerIdsReserved', nextProducerId: image.nextProducerId };
-  for (const name of sorted(image.features.keys()))
-    yield { kind: 'featureLevelSet', name, level: image.features.get(name) ?? 0 };
+  for (const [name, level] of byKey(image.features)) yield { kind: 'featureLevelSet', name, level };
   yield* coordinationRecords(image.coordination);
   for (const acl of image.acls.values()) yield { kind: 'aclSet', acl, present: true };
   if (image.cluster.protections !== undefined) yield { kind: 'protectionsSet', protections: image.cluster.protections };
   if (image.cluster.wasFirstUserDeleted === true)
     yield { kind: 'credentialDeleted', user: firstUser, mechanism: ScramMechanism.sha256 };
-  for (const key of sorted(image.credentials.keys())) yield* credentialRecords(image, key);
+  for (const [, credential] of byKey(image.credentials)) yield { kind: 'credentialSet', credential };
   yield* registryRecords(image.registry);
   if (image.bucket.version > 0) yield { kind: 'bucketSet', bucket: image.bucket };
   yield* linkRecords(image);
@@ -75,10 +76,7 @@ export function imageHash(image: MetadataImage): string {
 
 /** Lists the brokers. The next epoch has its own record, because the broker with the highest epoch may be unregistered. */
 function* brokerRecords(image: MetadataImage): IterableIterator<MetadataRecord> {
-  for (const id of [...image.brokers.keys()].sort((a, b) => a - b)) {
-    const broker = image.brokers.get(id);
-    if (broker !== undefined) yield { kind: 'brokerRegistered', broker };
-  }
+  for (const [, broker] of byKey(image.brokers)) yield { kind: 'brokerRegistered', broker };
   if (image.nextBrokerEpoch > 1) yield { kind: 'brokerEpochsReserved', nextBrokerEpoch: image.nextBrokerEpoch };
 }
 
@@ -98,18 +96,6 @@ function* topicRecords(image: MetadataImage, topicId: TopicId): IterableIterator
   }
 }
 
-function* configRecords(image: MetadataImage, key: string): IterableIterator<MetadataRecord> {
-  const resource = resourceOfKey(key);
-  for (const [name, value] of image.configs.get(configKey(resource)) ?? [])
-    yield { kind: 'configSet', resource, name, value };
-}
-
-function* quotaRecords(image: MetadataImage, key: string): IterableIterator<MetadataRecord> {
-  const quota = image.quotas.get(key);
-  if (quota === undefined) return;
-  for (const [name, value] of quota.limits) yield { kind: 'quotaSet', entity: quota.entity, name, value };
-}
-
 /**
  * Sessions come before their keys and candidates. The last revision has its own record, because its change may have
  * been a deletion.
@@ -122,13 +108,10 @@ function* coordinationRecords(state: CoordinationState): IterableIterator<Metada
   if (revision > 0) yield { kind: 'revisionReached', revision };
 }
 
-function* credentialRecords(image: MetadataImage, key: string): IterableIterator<MetadataRecord> {
-  const credential = image.credentials.get(key);
-  if (credential !== undefined) yield { kind: 'credentialSet', credential };
-}
-
-function sorted<Key extends string>(keys: Iterable<Key>): Key[] {
-  return [...keys].sort();
+function byKey<Key extends string | number, Value>(
+  entries: Iterable<readonly [Key, Value]>,
+): (readonly [Key, Value])[] {
+  return [...entries].sort(([one], [other]) => (one < other ? -1 : 1));
 }
 
 function hex(value: number): string {

@@ -14,9 +14,9 @@ import {
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
-  applyDelta,
   type CampaignReply,
   candidatesOf,
+  configKey,
   decodeRecord,
   decodeRecords,
   deltaBetween,
@@ -24,7 +24,6 @@ import {
   encodeRecord,
   encodeRecords,
   imageHash,
-  isEmptyDelta,
   keyAt,
   leaderOf,
   type MetadataCommand,
@@ -242,7 +241,7 @@ test('an image that is restored from its snapshot is equal and has the same hash
       const restored = replayAll(emptyImage, decodeRecords(encodeRecords(snapshotRecords(image))));
 
       expect(imageHash(restored)).toBe(imageHash(image));
-      expect(isEmptyDelta(deltaBetween(image, image))).toBe(true);
+      expect(Object.values(deltaBetween(image, image)).flat().filter(Boolean)).toEqual([]);
       expect(plain(restored)).toEqual(plain(image));
     }),
     runs,
@@ -283,17 +282,65 @@ test('every node has the same state hash at every index, also one that started f
   );
 });
 
-test('delta(a, b) applied to a is b, for any two images of a history', async () => {
+/** Checks that the changes, made to the entries of one map, give those of the other. */
+function expectChanges(
+  from: Iterable<readonly [unknown, unknown]>,
+  changes: readonly { readonly key: unknown; readonly before: unknown; readonly after: unknown }[],
+  to: Iterable<readonly [unknown, unknown]>,
+): void {
+  const reached = new Map(from);
+  for (const { key, before, after } of changes) {
+    expect(before).toEqual(reached.get(key));
+    if (after === undefined) reached.delete(key);
+    else reached.set(key, after);
+  }
+  expect(reached).toEqual(new Map(to));
+}
+
+function partitionsOf({ topics }: MetadataImage): (readonly [string, unknown])[] {
+  return [...topics].flatMap(([id, { partitions }]) =>
+    partitions.map((state, index) => [`${id}/${index}`, state] as const),
+  );
+}
+
+test('a delta has every change of the parts that publishers follow, for any two images of a history', async () => {
   await fc.assert(
     fc.property(history, fc.nat(), fc.nat(), (commands, one, other) => {
       const { images } = carryOut(commands);
       const from = images[one % images.length] ?? emptyImage;
       const to = images[other % images.length] ?? emptyImage;
 
-      const reached = applyDelta(from, deltaBetween(from, to));
+      const delta = deltaBetween(from, to);
 
-      expect(plain(reached)).toEqual(plain(to));
-      expect(imageHash(reached)).toBe(imageHash(to));
+      for (const part of ['quotas', 'acls', 'credentials', 'links'] as const)
+        expectChanges(from[part], delta[part], to[part]);
+      for (const part of ['keys', 'candidates'] as const)
+        expectChanges(from.coordination[part], delta.coordination?.[part] ?? [], to.coordination[part]);
+      const sessionsOf = (image: MetadataImage) =>
+        [...image.coordination.sessions.values()].map((session) => [session.id, session] as const);
+      expectChanges(sessionsOf(from), delta.coordination?.sessions ?? [], sessionsOf(to));
+      expectChanges(
+        from.brokers,
+        delta.brokers.map((one) => ({ ...one, key: one.id })),
+        to.brokers,
+      );
+      expectChanges(
+        from.configs,
+        delta.configs.map((one) => ({ ...one, key: configKey(one.resource) })),
+        to.configs,
+      );
+      const partitions = delta.partitions.map((one) => ({ ...one, key: `${one.topicId}/${one.index}` }));
+      expectChanges(partitionsOf(from), partitions, partitionsOf(to));
+      const topics = [
+        ...delta.topicsDeleted.map((topic) => ({ key: topic.id, before: topic, after: undefined })),
+        ...delta.topicsCreated.map((topic) => ({ key: topic.id, before: undefined, after: topic })),
+        ...delta.topicsChanged.map((topic) => ({ key: topic.id, before: from.topics.get(topic.id), after: topic })),
+      ];
+      expectChanges(from.topics, topics, to.topics);
+      expect(delta.cluster ?? from.cluster).toEqual(to.cluster);
+      expect(delta.deletedTopics ?? from.deletedTopics).toEqual(to.deletedTopics);
+      expect(delta.coordination?.revision ?? from.coordination.revision).toBe(to.coordination.revision);
+      expect(delta.standby === undefined ? from.standby : delta.standby.after).toEqual(to.standby);
     }),
     runs,
   );

@@ -1,4 +1,3 @@
-export * from './at-most.ts';
 export * from './comparison/metadata-comparison.ts';
 export { enrol, findsMember } from './identity/enrol.ts';
 export { IdentityError, type NodeFacts } from './identity/facts.ts';

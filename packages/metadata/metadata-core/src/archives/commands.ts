@@ -1,4 +1,4 @@
-import type { BrokerId, ProtocolOutcome, TopicId } from '@ottla/base';
+import type { BrokerId, TopicId } from '@ottla/base';
 import {
   flag,
   integer,
@@ -71,7 +71,3 @@ export const AdvanceTopicRestore = variant('advanceTopicRestore', {
   counts: restoreCounts,
 });
 export type AdvanceTopicRestore = TypeOf<typeof AdvanceTopicRestore>;
-
-export interface ArchiveReply {
-  readonly outcome: ProtocolOutcome;
-}

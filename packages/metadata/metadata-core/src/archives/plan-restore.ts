@@ -11,7 +11,7 @@ import {
 } from '@ottla/base';
 import { hasCapability, levelProblem } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
-import type { Plan, PlanContext } from '../plan-context.ts';
+import { accepted, type Plan, type PlanContext, unchanged } from '../plan-context.ts';
 import type { RecordOf } from '../record.ts';
 import { replayAll } from '../replay.ts';
 import { type BucketState, bucketFeature } from '../state/archive.ts';
@@ -19,14 +19,10 @@ import { isRestoring, noRestoreCounts, type TopicRestore } from '../state/topic.
 import { lifeOf, restoredLife } from '../state/topic-life.ts';
 import { planTopicsAsGiven } from '../topics/plan-create.ts';
 import { planDeleteTopics } from '../topics/plan-delete.ts';
-import type { AdvanceTopicRestore, ArchiveReply, BeginTopicRestore, SealTopic } from './commands.ts';
+import type { AdvanceTopicRestore, BeginTopicRestore, SealTopic } from './commands.ts';
 
 /** Deletes the replaced topic and creates the new one in one step. The replaced topic stays if the new one cannot be created. */
-export function planBeginTopicRestore(
-  image: MetadataImage,
-  command: BeginTopicRestore,
-  context: PlanContext,
-): Plan<ArchiveReply> {
+export function planBeginTopicRestore(image: MetadataImage, command: BeginTopicRestore, context: PlanContext): Plan {
   const { topic, replacedId, source } = command;
   const replaced = replacedId === undefined ? [] : [{ name: undefined, topicId: replacedId }];
   const deletion = planDeleteTopics(image, { kind: 'deleteTopics', topics: replaced }, context);
@@ -39,18 +35,15 @@ export function planBeginTopicRestore(
     sourceProblem(image, source.pointId) ??
     sealProblem(image, command) ??
     [...deletion.reply.topics, created].find((one) => !succeeded(one.outcome))?.outcome;
-  if (problem !== undefined) return { records: [], reply: { outcome: problem } };
+  if (problem !== undefined) return unchanged(problem);
   const partitions = Array.from({ length: created.partitions }, (_, index) => index);
   const restore = { source, partitions, counts: noRestoreCounts, ...groupSteps(image, command) };
-  return {
-    records: [
-      ...deletion.records,
-      ...creation.records,
-      ...lifeRecords(image, command, created.topicId),
-      { kind: 'topicRestoreSet', topicId: created.topicId, ...restore },
-    ],
-    reply: { outcome: success },
-  };
+  return accepted([
+    ...deletion.records,
+    ...creation.records,
+    ...lifeRecords(image, command, created.topicId),
+    { kind: 'topicRestoreSet', topicId: created.topicId, ...restore },
+  ]);
 }
 
 /** Queues that keep their present state need nothing from the point, unless the operator asks for its groups. */
@@ -92,7 +85,7 @@ function lifeRecords(
   ];
 }
 
-export function planSealTopic(image: MetadataImage, { topicId, seal, isSealed }: SealTopic): Plan<ArchiveReply> {
+export function planSealTopic(image: MetadataImage, { topicId, seal, isSealed }: SealTopic): Plan {
   const problem = levelProblem(image, 'topicSeals');
   const topic = image.topics.get(topicId);
   const changes = problem === undefined && topic !== undefined && topic.seal?.id === (isSealed ? undefined : seal.id);
@@ -112,13 +105,10 @@ function sealProblem(image: MetadataImage, { replacedId, sealed }: BeginTopicRes
 }
 
 /** Records a finished step of a restore. It is counted once, even if two leaders report it. */
-export function planAdvanceTopicRestore(image: MetadataImage, command: AdvanceTopicRestore): Plan<ArchiveReply> {
+export function planAdvanceTopicRestore(image: MetadataImage, command: AdvanceTopicRestore): Plan {
   const { topicId, list, partition, counts } = command;
   const isOpen = image.topics.get(topicId)?.restore?.[list].includes(partition) === true;
-  return {
-    records: isOpen ? [{ kind: 'topicRestoreAdvanced', topicId, list, partition, counts }] : [],
-    reply: { outcome: success },
-  };
+  return accepted(isOpen ? [{ kind: 'topicRestoreAdvanced', topicId, list, partition, counts }] : []);
 }
 
 /**

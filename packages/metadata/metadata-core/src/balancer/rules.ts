@@ -1,5 +1,6 @@
 /** The conditions that the goals share: which partitions may move, and which brokers can take them. */
 import { diskMarginPercent, replicasComparedAtOnceMax, reservesKept } from '../limits.ts';
+import { isLower } from '../partitions/broker-loads.ts';
 import { type BrokerLoad, countIn, type Layout, leadersIn, type PartitionPlacement, type Steps } from './layout.ts';
 
 export function isInService({ awayMs }: BrokerLoad): boolean {
@@ -93,9 +94,4 @@ export function* cheapestInSteps<Item>(
     yield some.length;
   }
   return best;
-}
-
-function isLower(one: readonly number[], other: readonly number[]): boolean {
-  const at = one.findIndex((value, index) => value !== other[index]);
-  return at >= 0 && (one[at] ?? 0) < (other[at] ?? 0);
 }

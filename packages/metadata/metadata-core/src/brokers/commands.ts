@@ -50,10 +50,6 @@ export interface RegisterBrokerReply {
 export const UnregisterBroker = variant('unregisterBroker', { brokerId: integer<BrokerId>() });
 export type UnregisterBroker = TypeOf<typeof UnregisterBroker>;
 
-export interface UnregisterBrokerReply {
-  readonly outcome: ProtocolOutcome;
-}
-
 /**
  * Fences or unfences a broker, or starts its controlled shutdown. The broker then leads no partitions, and leaves the
  * ISR of partitions with other members.
@@ -66,14 +62,6 @@ export const SetBrokerState = variant('setBrokerState', {
 });
 export type SetBrokerState = TypeOf<typeof SetBrokerState>;
 
-export interface SetBrokerStateReply {
-  readonly outcome: ProtocolOutcome;
-}
-
 /** Reports the mark, a progress counter, that a broker has synced to its data directory. Its epoch must be that of the registration. */
 export const ReportMark = variant('reportMark', { brokerId: integer<BrokerId>(), mark: directoryMark });
 export type ReportMark = TypeOf<typeof ReportMark>;
-
-export interface ReportMarkReply {
-  readonly outcome: ProtocolOutcome;
-}

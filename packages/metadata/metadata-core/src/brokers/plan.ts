@@ -7,22 +7,13 @@ import { levelProblem } from '../features/levels.ts';
 import { configOf, type MetadataImage } from '../image.ts';
 import { electionsPerCommandMax } from '../limits.ts';
 import { electionRecords, eligibilityRecords, type IncompleteBroker } from '../partitions/elect.ts';
-import type { Plan, PlanContext } from '../plan-context.ts';
+import { accepted, type Plan, type PlanContext, unchanged } from '../plan-context.ts';
 import type { MetadataRecord } from '../record.ts';
 import { replay, replayAll } from '../replay.ts';
 import { type BrokerRegistration, isActive, isBehindMark } from '../state/broker.ts';
 import { ConfigResourceType } from '../state/config-resource.ts';
 import { sessionGone } from '../state/session.ts';
-import type {
-  RegisterBroker,
-  RegisterBrokerReply,
-  ReportMark,
-  ReportMarkReply,
-  SetBrokerState,
-  SetBrokerStateReply,
-  UnregisterBroker,
-  UnregisterBrokerReply,
-} from './commands.ts';
+import type { RegisterBroker, RegisterBrokerReply, ReportMark, SetBrokerState, UnregisterBroker } from './commands.ts';
 import { inheritedConfigs } from './host-configs.ts';
 import { registrationProblem } from './registration-problem.ts';
 
@@ -95,16 +86,12 @@ function leadsAnything(image: MetadataImage, broker: BrokerRegistration): boolea
 }
 
 /** Unregisters and uncordons a broker. Its replicas stop being eligible leaders, because it may return with an empty disk. */
-export function planUnregisterBroker(
-  image: MetadataImage,
-  command: UnregisterBroker,
-  context: PlanContext,
-): Plan<UnregisterBrokerReply> {
+export function planUnregisterBroker(image: MetadataImage, command: UnregisterBroker, context: PlanContext): Plan {
   const broker = image.brokers.get(command.brokerId);
-  if (broker === undefined) return { records: [], reply: { outcome: notRegistered(command.brokerId) } };
+  if (broker === undefined) return unchanged(notRegistered(command.brokerId));
   const record: MetadataRecord = { kind: 'brokerUnregistered', brokerId: broker.id, brokerEpoch: broker.epoch };
   const elections = electionRecords(replay(image, record), context, { brokerId: broker.id, topics: 'all' });
-  return { records: [record, ...elections, ...uncordoned(image, broker)], reply: { outcome: success } };
+  return accepted([record, ...elections, ...uncordoned(image, broker)]);
 }
 
 /** The record that lets a broker with this id get new replicas again, if it is cordoned. */
@@ -114,35 +101,28 @@ export function uncordoned(image: MetadataImage, { id }: BrokerRegistration): Me
   return configOf(image, resource).has(name) ? [{ kind: 'configSet', resource, name, value: undefined }] : [];
 }
 
-export function planSetBrokerState(
-  image: MetadataImage,
-  command: SetBrokerState,
-  context: PlanContext,
-): Plan<SetBrokerStateReply> {
+export function planSetBrokerState(image: MetadataImage, command: SetBrokerState, context: PlanContext): Plan {
   const before = image.brokers.get(command.brokerId);
-  if (before === undefined) return { records: [], reply: { outcome: notRegistered(command.brokerId) } };
-  if (before.epoch !== command.brokerEpoch)
-    return { records: [], reply: { outcome: outcome(ErrorCode.STALE_BROKER_EPOCH) } };
+  if (before === undefined) return unchanged(notRegistered(command.brokerId));
+  if (before.epoch !== command.brokerEpoch) return unchanged(outcome(ErrorCode.STALE_BROKER_EPOCH));
   const { fenced, shuttingDown } = command;
   const { sessionId } = before;
   if (!fenced && sessionId !== undefined && !image.coordination.sessions.has(sessionId))
-    return { records: [], reply: { outcome: sessionGone(sessionId) } };
-  if (before.fenced === fenced && before.shuttingDown === shuttingDown)
-    return { records: [], reply: { outcome: success } };
+    return unchanged(sessionGone(sessionId));
+  if (before.fenced === fenced && before.shuttingDown === shuttingDown) return unchanged(success);
   const record: MetadataRecord = { kind: 'brokerRegistered', broker: { ...before, fenced, shuttingDown } };
-  return { records: [record, ...electionRecords(replay(image, record), context)], reply: { outcome: success } };
+  return accepted([record, ...electionRecords(replay(image, record), context)]);
 }
 
-export function planReportMark(image: MetadataImage, { brokerId, mark }: ReportMark): Plan<ReportMarkReply> {
+export function planReportMark(image: MetadataImage, { brokerId, mark }: ReportMark): Plan {
   const problem = levelProblem(image, 'directoryMarks');
-  if (problem !== undefined) return { records: [], reply: { outcome: problem } };
+  if (problem !== undefined) return unchanged(problem);
   const before = image.brokers.get(brokerId);
-  if (before === undefined) return { records: [], reply: { outcome: notRegistered(brokerId) } };
-  if (before.epoch !== mark.brokerEpoch)
-    return { records: [], reply: { outcome: outcome(ErrorCode.STALE_BROKER_EPOCH) } };
+  if (before === undefined) return unchanged(notRegistered(brokerId));
+  if (before.epoch !== mark.brokerEpoch) return unchanged(outcome(ErrorCode.STALE_BROKER_EPOCH));
   // A report that has timed out may arrive after the next one.
-  if (mark.count < 0 || isBehindMark(mark, before.mark)) return { records: [], reply: { outcome: success } };
-  return { records: [{ kind: 'brokerRegistered', broker: { ...before, mark } }], reply: { outcome: success } };
+  if (mark.count < 0 || isBehindMark(mark, before.mark)) return unchanged(success);
+  return accepted([{ kind: 'brokerRegistered', broker: { ...before, mark } }]);
 }
 
 function notRegistered(id: number): ProtocolOutcome {

@@ -6,7 +6,7 @@ import { ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
 import { integer, list, type TypeOf, text, variant } from '../checks.ts';
 import { levelProblem } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
-import type { Plan } from '../plan-context.ts';
+import { accepted, type Plan, unchanged } from '../plan-context.ts';
 
 export const ReportProtections = variant('reportProtections', {
   nodeId: integer(),
@@ -18,14 +18,10 @@ export const ReportProtections = variant('reportProtections', {
 });
 export type ReportProtections = TypeOf<typeof ReportProtections>;
 
-export interface ReportProtectionsReply {
-  readonly outcome: ProtocolOutcome;
-}
-
 /** The metadata records for a report; none if it changes nothing. */
-export function planReportProtections(image: MetadataImage, report: ReportProtections): Plan<ReportProtectionsReply> {
+export function planReportProtections(image: MetadataImage, report: ReportProtections): Plan {
   const problem = levelProblem(image, 'protections') ?? reportProblem(report);
-  if (problem !== undefined) return { records: [], reply: { outcome: problem } };
+  if (problem !== undefined) return unchanged(problem);
   const { nodeId, names, dropped } = report;
   const before = image.cluster.protections ?? { required: [], nodes: [] };
   const reported = new Map(before.nodes.map((node) => [node.nodeId, node.names]));
@@ -35,9 +31,9 @@ export function planReportProtections(image: MetadataImage, report: ReportProtec
   const nodes = members.map((id) => ({ nodeId: id, names: reported.get(id) ?? [] }));
   const common = names.filter((name) => nodes.every((node) => node.names.includes(name)));
   const required = [...new Set([...before.required.filter((name) => !dropped.includes(name)), ...common])].sort();
-  if (isRepeated && required.join() === before.required.join()) return { records: [], reply: { outcome: success } };
+  if (isRepeated && required.join() === before.required.join()) return unchanged(success);
   const protections = { required, nodes: nodes.filter((node) => node.names.length > 0) };
-  return { records: [{ kind: 'protectionsSet', protections }], reply: { outcome: success } };
+  return accepted([{ kind: 'protectionsSet', protections }]);
 }
 
 function reportProblem({ nodeId, names }: ReportProtections): ProtocolOutcome | undefined {

@@ -1,20 +1,16 @@
 /** Plans the initialisation of a cluster. */
 import { ErrorCode, outcome, success } from '@ottla/base';
-import type { InitialiseCluster, InitialiseClusterReply } from '../features/cluster.ts';
+import type { InitialiseCluster } from '../features/cluster.ts';
 import { metadataLevel } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
-import type { Plan, PlanContext } from '../plan-context.ts';
+import { accepted, type Plan, type PlanContext, unchanged } from '../plan-context.ts';
 
-export function planInitialiseCluster(
-  image: MetadataImage,
-  command: InitialiseCluster,
-  context: PlanContext,
-): Plan<InitialiseClusterReply> {
+export function planInitialiseCluster(image: MetadataImage, command: InitialiseCluster, context: PlanContext): Plan {
   const { clusterId } = command;
   const present = image.cluster.clusterId;
   if (clusterId === '' || clusterId.length > 64)
     return refuse(ErrorCode.INVALID_REQUEST, 'A cluster id has from 1 to 64 characters.');
-  if (present === clusterId) return { records: [], reply: { outcome: success } };
+  if (present === clusterId) return unchanged(success);
   if (present !== '')
     return refuse(
       ErrorCode.INCONSISTENT_CLUSTER_ID,
@@ -28,9 +24,9 @@ export function planInitialiseCluster(
     balancesByDefault: true,
     replacesVotersByDefault: true,
   } as const;
-  return { records: [record], reply: { outcome: success } };
+  return accepted([record]);
 }
 
-function refuse(code: ErrorCode, sentence: string): Plan<InitialiseClusterReply> {
-  return { records: [], reply: { outcome: outcome(code, sentence) } };
+function refuse(code: ErrorCode, sentence: string): Plan {
+  return unchanged(outcome(code, sentence));
 }

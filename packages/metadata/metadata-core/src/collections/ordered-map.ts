@@ -6,6 +6,7 @@
  * Keys are ordered by their UTF-16 code units, which is the same on every node. The shape of the tree depends on its
  * history, and is not visible to callers.
  */
+import { countWhile } from '@ottla/base';
 import type { MapChange, Weigh } from './persistent-map.ts';
 
 type Entry<V> = readonly [key: string, value: V];
@@ -138,26 +139,12 @@ function branchOf<V>(items: readonly Node<V>[]): Branch<V> {
 
 /** The index of the first entry whose key is not less than this key. */
 function lowerBound<V>(items: readonly Entry<V>[], key: string): number {
-  let low = 0;
-  let high = items.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((items[middle]?.[0] ?? '') < key) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return countWhile(items.length, (index) => (items[index]?.[0] ?? '') < key);
 }
 
 /** The index of the child that contains the key, or that would contain it. */
 function childOf<V>(branch: Branch<V>, key: string): number {
-  let low = 1;
-  let high = branch.items.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((branch.items[middle]?.first ?? '') <= key) low = middle + 1;
-    else high = middle;
-  }
-  return low - 1;
+  return countWhile(branch.items.length - 1, (index) => (branch.items[index + 1]?.first ?? '') <= key);
 }
 
 /** The node with the entry: the same node if nothing has changed, or two nodes if it became too wide. */

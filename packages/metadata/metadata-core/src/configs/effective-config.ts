@@ -72,15 +72,7 @@ export function effectiveConfigOf(
   node: NodeDefaults,
 ): ReadonlyMap<string, EffectiveConfig> {
   const layers = brokerLayers(image, node);
-  return new Map(
-    [...topicConfigsByName].map(([name, declaration]) => {
-      const text = own.get(name);
-      const first = text === undefined ? [] : [{ name, text, source: ConfigSource.dynamicTopic }];
-      const synonyms = topicConfigSynonyms.get(name) ?? [];
-      const candidates = [...first, ...originsIn(layers, synonyms, declaration)];
-      return [name, firstValid(declaration, candidates, synonyms[0]?.name)];
-    }),
-  );
+  return new Map([...topicConfigsByName].map(([name, declaration]) => [name, topicConfigIn(own, layers, declaration)]));
 }
 
 /** All broker configs of this node. */
@@ -126,11 +118,8 @@ export function topicConfigValue<Declaration extends SettingDeclaration>(
   node: NodeDefaults,
   declaration: Declaration,
 ): SettingValueOf<Declaration> {
-  const { name } = declaration;
-  const text = configOf(image, { type: ConfigResourceType.topic, name: topic }).get(name);
-  const own = text === undefined ? [] : [{ name, text, source: ConfigSource.dynamicTopic }];
-  const synonyms = topicConfigSynonyms.get(name) ?? [];
-  return firstValid(declaration, [...own, ...originsIn(brokerLayers(image, node), synonyms, declaration)]).value;
+  const own = configOf(image, { type: ConfigResourceType.topic, name: topic });
+  return topicConfigIn(own, brokerLayers(image, node), declaration).value;
 }
 
 /** Whether a broker config has a valid value of its own, so that its default is not in effect. */
@@ -201,4 +190,16 @@ export function keepsUnfinished(image: MetadataImage, topic: string, node: NodeD
   const { retentionKeepUnfinished, errorsDeadletterqueueGroupEnable } = topicConfigDeclarations;
   const isChosen = configOf(image, { type: ConfigResourceType.topic, name: topic }).has(retentionKeepUnfinished.name);
   return topicConfigValue(image, topic, node, isChosen ? retentionKeepUnfinished : errorsDeadletterqueueGroupEnable);
+}
+
+function topicConfigIn(
+  own: ResourceConfig,
+  layers: readonly Layer[],
+  declaration: SettingDeclaration,
+): EffectiveConfig {
+  const { name } = declaration;
+  const text = own.get(name);
+  const first = text === undefined ? [] : [{ name, text, source: ConfigSource.dynamicTopic }];
+  const synonyms = topicConfigSynonyms.get(name) ?? [];
+  return firstValid(declaration, [...first, ...originsIn(layers, synonyms, declaration)], synonyms[0]?.name);
 }

@@ -1,15 +1,9 @@
 /**
- * Computes and applies the difference between two states of the coordination service: its etcd-like keys, sessions, elections and locks.
+ * Computes the difference between two states of the coordination service: its etcd-like keys, sessions, elections and locks.
  */
 import type { MapChange } from '../collections/persistent-map.ts';
 import type { Candidate } from '../state/candidate.ts';
-import {
-  type CoordinationState,
-  withCandidate,
-  withKey,
-  withoutCandidate,
-  withoutKey,
-} from '../state/coordination-state.ts';
+import type { CoordinationState } from '../state/coordination-state.ts';
 import type { KeyState } from '../state/key.ts';
 import type { Revision } from '../state/revision.ts';
 import type { SessionId, SessionState } from '../state/session.ts';
@@ -32,21 +26,4 @@ export function coordinationDelta(before: CoordinationState, after: Coordination
   const changes = sessions.length + keys.length + candidates.length;
   if (changes === 0 && before.revision === after.revision) return undefined;
   return { revision: after.revision, sessions, keys, candidates };
-}
-
-export function applyCoordinationDelta(
-  before: CoordinationState,
-  delta: CoordinationDelta | undefined,
-): CoordinationState {
-  if (delta === undefined) return before;
-  let state: CoordinationState = { ...before, revision: delta.revision };
-  for (const { key, after } of delta.sessions)
-    state = {
-      ...state,
-      sessions: after === undefined ? state.sessions.delete(key) : state.sessions.set(after),
-    };
-  for (const { key, after } of delta.keys) state = after === undefined ? withoutKey(state, key) : withKey(state, after);
-  for (const { key, after } of delta.candidates)
-    state = after === undefined ? withoutCandidate(state, key) : withCandidate(state, after);
-  return state;
 }

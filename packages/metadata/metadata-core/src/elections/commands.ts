@@ -43,7 +43,3 @@ export const Resign = variant('resign', {
   campaigned: integer<Revision>(),
 });
 export type Resign = TypeOf<typeof Resign>;
-
-export interface ResignReply {
-  readonly outcome: ProtocolOutcome;
-}

@@ -10,13 +10,13 @@ import {
   electionNameCharsMax,
   holdingsPerSessionMax,
 } from '../limits.ts';
-import type { Plan, PlanContext } from '../plan-context.ts';
+import { accepted, type Plan, type PlanContext, unchanged } from '../plan-context.ts';
 import { type Candidate, candidateKey, type ElectionId, electionPrefix } from '../state/candidate.ts';
 import { holdingCount } from '../state/coordination-state.ts';
 import { nextRevision, type Revision, sortable } from '../state/revision.ts';
 import { sessionGone } from '../state/session.ts';
 import { weighCandidate } from '../state/weights.ts';
-import type { Campaign, CampaignReply, Resign, ResignReply } from './commands.ts';
+import type { Campaign, CampaignReply, Resign } from './commands.ts';
 import { candidateOf, leaderOf } from './read.ts';
 
 /** The token of a candidate that does not lead, and the revisions in a refusal. */
@@ -60,18 +60,15 @@ function replyFor(image: MetadataImage, candidate: Candidate, before: Candidate 
   return { outcome: success, campaigned, token, ahead, leader: token === 0 ? before : candidate };
 }
 
-export function planResign(image: MetadataImage, command: Resign): Plan<ResignReply> {
+export function planResign(image: MetadataImage, command: Resign): Plan {
   const { purpose, name, sessionId, campaigned } = command;
   const present = candidateOf(image, command, sessionId);
   if (present?.campaigned !== campaigned) {
     const sentence = `Session ${sessionId} has no candidacy ${campaigned} for the ${titleOf(command)}; it was withdrawn, or it ended with its session.`;
-    return { records: [], reply: { outcome: outcome(ErrorCode.RESOURCE_NOT_FOUND, sentence) } };
+    return unchanged(outcome(ErrorCode.RESOURCE_NOT_FOUND, sentence));
   }
   const revision = nextRevision(image.coordination.revision);
-  return {
-    records: [{ kind: 'candidateResigned', purpose, name, campaigned, revision }],
-    reply: { outcome: success },
-  };
+  return accepted([{ kind: 'candidateResigned', purpose, name, campaigned, revision }]);
 }
 
 function requestProblem(image: MetadataImage, command: Campaign): ProtocolOutcome | undefined {

@@ -1,5 +1,4 @@
 /** Identity and metadata level of the cluster, and the command that initialises them. */
-import type { ProtocolOutcome } from '@ottla/base';
 import { type TypeOf, text, variant } from '../checks.ts';
 
 /** The id of the cluster and the level of its record format. */
@@ -39,7 +38,3 @@ export const noCluster: ClusterState = Object.freeze({ clusterId: '', metadataLe
 /** Gives a new cluster its id. Succeeds again with the same id; another id is refused with INCONSISTENT_CLUSTER_ID. */
 export const InitialiseCluster = variant('initialiseCluster', { clusterId: text() });
 export type InitialiseCluster = TypeOf<typeof InitialiseCluster>;
-
-export interface InitialiseClusterReply {
-  readonly outcome: ProtocolOutcome;
-}

@@ -1,4 +1,4 @@
-import type { ProtocolOutcome, TopicId } from '@ottla/base';
+import type { TopicId } from '@ottla/base';
 import { integer, list, object, type TypeOf, text, variant } from '../checks.ts';
 
 /**
@@ -11,10 +11,6 @@ export const BeginGeneration = variant('beginGeneration', {
   nowMs: integer(),
 });
 export type BeginGeneration = TypeOf<typeof BeginGeneration>;
-
-export interface BeginGenerationReply {
-  readonly outcome: ProtocolOutcome;
-}
 
 /** The offset up to which a partition has the same records as before the restore. */
 export const SharedEnd = object({

@@ -8,7 +8,7 @@ import type { KeyCondition } from './commands.ts';
 export function conditionHolds(image: MetadataImage, condition: KeyCondition): boolean {
   switch (condition.kind) {
     case 'number':
-      return compares(numberOf(image.coordination.keys.get(condition.path), condition.of), condition);
+      return compares(image.coordination.keys.get(condition.path)?.[condition.of] ?? 0, condition);
     case 'value':
       return valueHolds(image.coordination.keys.get(condition.path), condition);
     default:
@@ -18,10 +18,6 @@ export function conditionHolds(image: MetadataImage, condition: KeyCondition): b
 
 type NumberCondition = Extract<KeyCondition, { kind: 'number' }>;
 type ValueCondition = Extract<KeyCondition, { kind: 'value' }>;
-
-function numberOf(key: KeyState | undefined, of: NumberCondition['of']): number {
-  return key?.[of] ?? 0;
-}
 
 function compares(present: number, { is, number }: NumberCondition): boolean {
   if (is === 'equal') return present === number;

@@ -1,4 +1,4 @@
-import type { LeaderEpoch, ProtocolOutcome, TopicId } from '@ottla/base';
+import type { LeaderEpoch, TopicId } from '@ottla/base';
 import {
   bytes,
   flag,
@@ -65,7 +65,3 @@ export type MirrorChange = TypeOf<typeof MirrorChange>;
 /** Changes a mirror or its topics, completely or not at all. `createTopics` creates the topics. */
 export const ChangeMirror = variant('changeMirror', { link: text(), change: MirrorChange });
 export type ChangeMirror = TypeOf<typeof ChangeMirror>;
-
-export interface ChangeMirrorReply {
-  readonly outcome: ProtocolOutcome;
-}

@@ -2,39 +2,26 @@
  * Plans the changes of mirrors, which copy topics from another cluster. Commands and records call a mirror a link. A mirror topic is
  * read-only until it is promoted; `mirrorPhases` shows the steps.
  */
-import { ErrorCode, outcome, type ProtocolOutcome, success, type TopicId, unreachable } from '@ottla/base';
+import { ErrorCode, outcome, type ProtocolOutcome, type TopicId, unreachable } from '@ottla/base';
 import { hasCapability, levelProblem } from '../features/levels.ts';
 import { HeapBudget } from '../heap-budget.ts';
 import type { MetadataImage } from '../image.ts';
 import { itemsPerCommandMax, linkBytesMax, linksMax } from '../limits.ts';
-import type { Plan, PlanContext } from '../plan-context.ts';
+import { accepted, type Plan, type PlanContext, unchanged } from '../plan-context.ts';
 import type { RecordOf } from '../record.ts';
 import type { MirrorRecord } from '../records/mirrors.ts';
 import { replayAll } from '../replay.ts';
 import { isMirrorTopic, type MirrorDefinition, type MirrorPhase, type MirrorState } from '../state/mirror.ts';
 import { lifeOf } from '../state/topic-life.ts';
 import { weighMirrorNote } from '../state/weights.ts';
-import type {
-  ChangeMirror,
-  ChangeMirrorReply,
-  MirrorChange,
-  MirrorCheckpointReport,
-  MirrorEndReport,
-  MirrorUpdate,
-} from './commands.ts';
+import type { ChangeMirror, MirrorChange, MirrorCheckpointReport, MirrorEndReport, MirrorUpdate } from './commands.ts';
 import { type MirrorTopic, topicsOfMirror, unknownMirror } from './read.ts';
 
 type Planned = (MirrorRecord | RecordOf<'topicLifeSet'>)[] | ProtocolOutcome;
 
-export function planChangeMirror(
-  image: MetadataImage,
-  command: ChangeMirror,
-  context: PlanContext,
-): Plan<ChangeMirrorReply> {
+export function planChangeMirror(image: MetadataImage, command: ChangeMirror, context: PlanContext): Plan {
   const planned = levelProblem(image, 'mirroring') ?? planChange(image, command, context);
-  return Array.isArray(planned)
-    ? { records: planned, reply: { outcome: success } }
-    : { records: [], reply: { outcome: planned } };
+  return Array.isArray(planned) ? accepted(planned) : unchanged(planned);
 }
 
 function planChange(image: MetadataImage, { link: name, change }: ChangeMirror, context: PlanContext): Planned {

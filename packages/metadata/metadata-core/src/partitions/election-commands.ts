@@ -68,7 +68,3 @@ export type ComparisonStep = TypeOf<typeof ComparisonStep>;
  */
 export const CompareLogs = variant('compareLogs', { steps: list(ComparisonStep) });
 export type CompareLogs = TypeOf<typeof CompareLogs>;
-
-export interface CompareLogsReply {
-  readonly outcome: ProtocolOutcome;
-}

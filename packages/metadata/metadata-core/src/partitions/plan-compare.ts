@@ -2,25 +2,20 @@
  * Plans the steps of a comparison of logs (see `comparison.ts`): its start, a replica's report, and the timeout. A step of an earlier
  * leader epoch or broker epoch has no effect.
  */
-import { success } from '@ottla/base';
 import { levelProblem } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import { comparisonStepsMax, reportedEpochsMax } from '../limits.ts';
-import type { Plan, PlanContext } from '../plan-context.ts';
+import { accepted, type Plan, type PlanContext, unchanged } from '../plan-context.ts';
 import type { MetadataRecord } from '../record.ts';
 import type { PartitionState, ReportedLog } from '../state/partition.ts';
-import type { CompareLogs, CompareLogsReply, ComparisonStep } from './election-commands.ts';
+import type { CompareLogs, ComparisonStep } from './election-commands.ts';
 import { ElectionRules } from './election-rules.ts';
 import { nextState, type PartitionChangeWanted } from './next-state.ts';
 import { partitionRecord } from './partition-records.ts';
 
-export function planCompareLogs(
-  image: MetadataImage,
-  { steps }: CompareLogs,
-  context: PlanContext,
-): Plan<CompareLogsReply> {
+export function planCompareLogs(image: MetadataImage, { steps }: CompareLogs, context: PlanContext): Plan {
   const problem = levelProblem(image, 'logComparisons');
-  if (problem !== undefined) return { records: [], reply: { outcome: problem } };
+  if (problem !== undefined) return unchanged(problem);
   const rules = new ElectionRules(image, context);
   // Each step is planned against the same image, so a partition gets one record.
   const records = new Map<string, MetadataRecord>();
@@ -32,7 +27,7 @@ export function planCompareLogs(
     const next = wanted === undefined ? state : nextState(state, wanted, rules.of(topic.name));
     if (next !== state) records.set(`${topicId}/${partition}`, partitionRecord(topicId, partition, next));
   }
-  return { records: [...records.values()], reply: { outcome: success } };
+  return accepted([...records.values()]);
 }
 
 function changeOf(

@@ -2,10 +2,10 @@
  * Plans the withdrawal of a damaged replica: it leaves the ISR, so that it can copy its log from the leader again. The last replica with
  * all committed records cannot withdraw.
  */
-import { type BrokerId, ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
+import { type BrokerId, ErrorCode, outcome, type ProtocolOutcome } from '@ottla/base';
 import { levelProblem } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
-import type { Plan, PlanContext } from '../plan-context.ts';
+import { accepted, type Plan, type PlanContext, unchanged } from '../plan-context.ts';
 import { leadership, type PartitionState } from '../state/partition.ts';
 import type { WithdrawReplica, WithdrawReplicaReply } from './commands.ts';
 import { ElectionRules } from './election-rules.ts';
@@ -33,7 +33,7 @@ export function planWithdrawReplica(
     ...leadership(without.leader, state.leaderEpoch + 1),
     partitionEpoch: state.partitionEpoch + 1,
   };
-  return { records: [partitionRecord(topicId, partition, next)], reply: { outcome: success } };
+  return accepted([partitionRecord(topicId, partition, next)]);
 }
 
 /**
@@ -50,5 +50,5 @@ function hasSource(
 }
 
 function refuse(refusal: ProtocolOutcome): Plan<WithdrawReplicaReply> {
-  return { records: [], reply: { outcome: refusal } };
+  return unchanged(refusal);
 }

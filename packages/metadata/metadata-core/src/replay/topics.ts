@@ -8,7 +8,7 @@ import type { RecordOf } from '../record.ts';
 import { archiveKey } from '../state/archive.ts';
 import { ConfigResourceType, configKey } from '../state/config-resource.ts';
 import { withDeleted } from '../state/deleted-topics.ts';
-import type { TopicRestore } from '../state/topic.ts';
+import type { TopicRestore, TopicState } from '../state/topic.ts';
 import { foldTopicName } from '../state/topic-name.ts';
 
 /** Adds a topic. Ignored if its id or name exists. The leader checks that before it writes the record. */
@@ -49,19 +49,13 @@ export function replayTopicDeleted(image: MetadataImage, record: RecordOf<'topic
   };
 }
 
-export function replayReplicationChosen(
-  image: MetadataImage,
-  { topicId }: RecordOf<'replicationChosen'>,
-): MetadataImage {
-  const topic = image.topics.get(topicId);
-  if (topic === undefined) return image;
-  return { ...image, topics: image.topics.set(topicId, { ...topic, replicationSource: 'chosen' }) };
+export function replayReplicationChosen(image: MetadataImage, record: RecordOf<'replicationChosen'>): MetadataImage {
+  return withTopic(image, record.topicId, { replicationSource: 'chosen' });
 }
 
 /** Sets the incarnation of a topic. */
 export function replayTopicLife(image: MetadataImage, { topicId, life }: RecordOf<'topicLifeSet'>): MetadataImage {
-  const topic = image.topics.get(topicId);
-  return topic === undefined ? image : { ...image, topics: image.topics.set(topicId, { ...topic, life }) };
+  return withTopic(image, topicId, { life });
 }
 
 /** Sets or removes the seal, which stops the writes to a topic that a restore is about to replace. */
@@ -74,17 +68,17 @@ export function replayTopicSeal(image: MetadataImage, { topicId, seal }: RecordO
 
 export function replayRestoreSet(image: MetadataImage, record: RecordOf<'topicRestoreSet'>): MetadataImage {
   const { kind: _, topicId, replaced, ...steps } = record;
-  return withRestore(image, topicId, { ...steps, ...(replaced && { replaced }) });
+  return withTopic(image, topicId, { restore: { ...steps, ...(replaced && { replaced }) } });
 }
 
 export function replayRestoreAdvanced(image: MetadataImage, record: RecordOf<'topicRestoreAdvanced'>): MetadataImage {
   const before = image.topics.get(record.topicId)?.restore;
-  return before === undefined ? image : withRestore(image, record.topicId, advanced(before, record));
+  return before === undefined ? image : withTopic(image, record.topicId, { restore: advanced(before, record) });
 }
 
-function withRestore(image: MetadataImage, topicId: TopicId, restore: TopicRestore): MetadataImage {
+function withTopic(image: MetadataImage, topicId: TopicId, change: Partial<TopicState>): MetadataImage {
   const topic = image.topics.get(topicId);
-  return topic === undefined ? image : { ...image, topics: image.topics.set(topicId, { ...topic, restore }) };
+  return topic === undefined ? image : { ...image, topics: image.topics.set(topicId, { ...topic, ...change }) };
 }
 
 function advanced(before: TopicRestore, { list, partition, counts }: RecordOf<'topicRestoreAdvanced'>): TopicRestore {

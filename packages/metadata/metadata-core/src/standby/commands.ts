@@ -1,4 +1,4 @@
-import type { ProtocolOutcome, TopicId } from '@ottla/base';
+import type { TopicId } from '@ottla/base';
 import { bytes, flag, integer, list, object, oneOf, optional, type TypeOf, text, union, variant } from '../checks.ts';
 import { otherSite, seenPrimary, setAsideRange, standbyPoint } from '../records/standby.ts';
 import { sitePhases } from '../state/standby.ts';
@@ -52,7 +52,3 @@ export const ChangeStandby = variant('changeStandby', {
   change: StandbyChange,
 });
 export type ChangeStandby = TypeOf<typeof ChangeStandby>;
-
-export interface ChangeStandbyReply {
-  readonly outcome: ProtocolOutcome;
-}

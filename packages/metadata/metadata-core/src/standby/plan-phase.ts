@@ -3,7 +3,7 @@ import type { ProducerId } from '@ottla/base';
 import { firstRevisionAt } from '../generation/plan.ts';
 import type { MetadataImage } from '../image.ts';
 import { leaderEpochsPerGeneration, skippedPerEra } from '../limits.ts';
-import type { PlanContext } from '../plan-context.ts';
+import type { Plan, PlanContext } from '../plan-context.ts';
 import type { MetadataRecord } from '../record.ts';
 import type { Revision } from '../state/revision.ts';
 import { brokerOwnerStart } from '../state/session.ts';
@@ -12,7 +12,7 @@ import { isRestoring } from '../state/topic.ts';
 import { lifeInGeneration, lifeOf, restoredLife } from '../state/topic-life.ts';
 import { isInternalTopic } from '../state/topic-name.ts';
 import type { EnterPhase } from './commands.ts';
-import { highestLeaderEpoch, planned, refused, type SitePlan, siteRecord } from './site-records.ts';
+import { highestLeaderEpoch, planned, refused, siteRecord } from './site-records.ts';
 
 const phases: Readonly<Record<SitePhase, { readonly next: readonly SitePhase[]; readonly words: string }>> = {
   primary: {
@@ -40,12 +40,7 @@ export function wrongPhase(phase: SitePhase): string {
   return `This site ${phases[phase].words}.`;
 }
 
-export function planPhase(
-  image: MetadataImage,
-  site: StandbyState,
-  change: EnterPhase,
-  context: PlanContext,
-): SitePlan {
+export function planPhase(image: MetadataImage, site: StandbyState, change: EnterPhase, context: PlanContext): Plan {
   const { phase } = change;
   if (phase === site.phase) return planned([]);
   if (!phases[site.phase].next.includes(phase)) return refused(wrongPhase(site.phase));
@@ -130,7 +125,7 @@ function planCutBack(
   image: MetadataImage,
   site: StandbyState,
   { phase, isPlanned, acceptsIncomplete }: EnterPhase,
-): SitePlan {
+): Plan {
   const { point } = site;
   if (point === undefined) return refused('This standby has no complete point yet; see "ottla standby status".');
   if (point.incomplete.length > 0 && acceptsIncomplete !== true)

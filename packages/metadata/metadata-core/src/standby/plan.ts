@@ -11,7 +11,7 @@ import { type Assigned, assignByPlacement } from '../partitions/assign.ts';
 import { partitionRecord } from '../partitions/partition-records.ts';
 import { clusterSizeProblem, replicasOf } from '../partitions/quantity.ts';
 import { replicaBrokers } from '../partitions/replica-brokers.ts';
-import type { PlanContext } from '../plan-context.ts';
+import type { Plan, PlanContext } from '../plan-context.ts';
 import type { MetadataRecord } from '../record.ts';
 import { replayAll } from '../replay.ts';
 import { onePerHost } from '../state/broker-hosts.ts';
@@ -21,7 +21,7 @@ import { foldTopicName, isInternalTopic } from '../state/topic-name.ts';
 import { withReplication } from '../topics/default-replication.ts';
 import type { ChangeStandby, StagedTopic, StandbyChange } from './commands.ts';
 import { endedClientSessions, planPhase, reopeningRecords } from './plan-phase.ts';
-import { planned, refused, type SitePlan, siteRecord, withIncomplete } from './site-records.ts';
+import { planned, refused, siteRecord, withIncomplete } from './site-records.ts';
 
 type Change<Kind> = Extract<StandbyChange, { readonly kind: Kind }>;
 
@@ -30,7 +30,7 @@ export function planChangeStandby(
   image: MetadataImage,
   { version, change }: ChangeStandby,
   context: PlanContext,
-): SitePlan {
+): Plan {
   const problem = levelProblem(image, 'standby');
   if (problem !== undefined) return refused(problem.message, problem.code);
   if (change.kind === 'pair') return planPair(image, change);
@@ -63,7 +63,7 @@ export function planChangeStandby(
  * Gives the primary's next point a serial: the current time, or the last serial plus one if that is higher. A plain counter would repeat: a
  * primary that is reverted from 9 to 5 and followed again counts 6 a second time, and a later revert to the first 8 would go unnoticed.
  */
-function planCountPoint(image: MetadataImage, site: StandbyState, { nowMs }: Change<'countPoint'>): SitePlan {
+function planCountPoint(image: MetadataImage, site: StandbyState, { nowMs }: Change<'countPoint'>): Plan {
   const problem = levelProblem(image, 'pointSerials');
   if (problem !== undefined) return refused(problem.message, problem.code);
   const pointSerial = Math.max((site.pointSerial ?? 0) + 1, nowMs);
@@ -71,7 +71,7 @@ function planCountPoint(image: MetadataImage, site: StandbyState, { nowMs }: Cha
 }
 
 /** Makes this cluster a primary or an empty standby. If the two sites are paired already, it updates the details of the other one. */
-function planPair(image: MetadataImage, { other, isStandby, era, validateOnly }: Change<'pair'>): SitePlan {
+function planPair(image: MetadataImage, { other, isStandby, era, validateOnly }: Change<'pair'>): Plan {
   const problem = pairProblem(image, other.clusterId, isStandby);
   if (problem !== undefined) return refused(problem);
   if (validateOnly) return planned([]);
@@ -111,7 +111,7 @@ function planUnpair(
   image: MetadataImage,
   { phase, point, other }: StandbyState,
   { force, nowMs }: Change<'unpair'>,
-): SitePlan {
+): Plan {
   const ended: MetadataRecord = { kind: 'siteSet', site: undefined };
   // Running clients expect `pairIdOf` to stay the same.
   const origin: MetadataRecord = {
@@ -137,7 +137,7 @@ function deletedTopics({ topics }: MetadataImage): MetadataRecord[] {
 }
 
 /** Prepares a standby for copying: creates the topics and partitions that it lacks, and keeps its leader epochs above the primary's. */
-function planStage(image: MetadataImage, site: StandbyState, change: Change<'stage'>, context: PlanContext): SitePlan {
+function planStage(image: MetadataImage, site: StandbyState, change: Change<'stage'>, context: PlanContext): Plan {
   const isAhead = site.leaderEpoch > change.leaderEpoch;
   const leaderEpoch = (isAhead ? site.leaderEpoch : change.leaderEpoch + leaderEpochsAheadOfPrimary) as LeaderEpoch;
   const records: MetadataRecord[] = isAhead ? [] : [{ kind: 'leaderEpochsRaised', leaderEpoch }];

@@ -1,20 +1,17 @@
 /** Helpers for the plans that change a site, which is one of two paired clusters: a primary or its standby. */
-import { ErrorCode, outcome, success } from '@ottla/base';
+import { ErrorCode, outcome } from '@ottla/base';
 import type { MetadataImage } from '../image.ts';
 import { incompleteNamesMax } from '../limits.ts';
-import type { Plan } from '../plan-context.ts';
+import { accepted, type Plan, unchanged } from '../plan-context.ts';
 import type { MetadataRecord } from '../record.ts';
 import type { Site, StandbyPoint } from '../state/standby.ts';
-import type { ChangeStandbyReply } from './commands.ts';
 
-export type SitePlan = Plan<ChangeStandbyReply>;
-
-export function planned(records: readonly MetadataRecord[]): SitePlan {
-  return { records, reply: { outcome: success } };
+export function planned(records: readonly MetadataRecord[]): Plan {
+  return accepted(records);
 }
 
-export function refused(message: string, code: ErrorCode = ErrorCode.POLICY_VIOLATION): SitePlan {
-  return { records: [], reply: { outcome: outcome(code, message) } };
+export function refused(message: string, code: ErrorCode = ErrorCode.POLICY_VIOLATION): Plan {
+  return unchanged(outcome(code, message));
 }
 
 /** The record that applies `change` to the site, and raises its version. */

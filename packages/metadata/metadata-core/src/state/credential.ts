@@ -27,11 +27,5 @@ export function credentialKey({ user, mechanism }: Pick<ScramCredential, 'user' 
   return `${mechanism}:${user}`;
 }
 
-/** The inverse of `credentialKey`. */
-export function credentialOfKey(key: string): Pick<ScramCredential, 'user' | 'mechanism'> {
-  const mechanism = key.startsWith('1') ? ScramMechanism.sha256 : ScramMechanism.sha512;
-  return { user: key.slice(2), mechanism };
-}
-
 /** The user that a node can create at its start. */
 export const firstUser = 'admin';

@@ -1,6 +1,7 @@
 /** The state of the schema registry, and its queries. A schema is opaque text here: no plan and no replay parses one. */
 import { OrderedMap } from '../collections/ordered-map.ts';
 import { PersistentMap } from '../collections/persistent-map.ts';
+import { valuesWithPrefix } from './coordination-state.ts';
 
 /** One version of another subject, under the name by which a schema imports it. */
 export interface SchemaReference {
@@ -123,17 +124,19 @@ export function settingsInEffect(
 
 /** The schemas with this fingerprint or GUID, by ascending id. */
 export function schemasWith(registry: RegistryState, what: 'fingerprint' | 'guid', value: string): StoredSchema[] {
-  return [...under(registry.index, `${what[0] ?? ''}${value}\0`)].flatMap((id) => registry.schemas.get(id) ?? []);
+  return [...valuesWithPrefix(registry.index, `${what[0] ?? ''}${value}\0`)].flatMap(
+    (id) => registry.schemas.get(id) ?? [],
+  );
 }
 
 /** The ids of the schemas that reference this version, in ascending order. */
 export function referrersOf(registry: RegistryState, subject: string, version: number): Iterable<number> {
-  return under(registry.index, `r${subject}\0${version}\0`);
+  return valuesWithPrefix(registry.index, `r${subject}\0${version}\0`);
 }
 
 /** The versions that have this id, in the subjects whose names begin with `prefix`. */
 export function usesOf(registry: RegistryState, id: number, prefix = ''): Iterable<SchemaUse> {
-  return under(registry.uses, `${id}\0${prefix}`);
+  return valuesWithPrefix(registry.uses, `${id}\0${prefix}`);
 }
 
 /** The parts of a key are separated by a character that no subject contains. */
@@ -148,11 +151,4 @@ export function indexKeys({ id, fingerprint, guid, references }: StoredSchema): 
 
 function sortable(value: number): string {
   return value.toString(16).padStart(8, '0');
-}
-
-function* under<Value>(map: OrderedMap<Value>, prefix: string): IterableIterator<Value> {
-  for (const [key, value] of map.from(prefix)) {
-    if (!key.startsWith(prefix)) return;
-    yield value;
-  }
 }

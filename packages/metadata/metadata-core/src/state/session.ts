@@ -18,9 +18,6 @@ export interface SessionState {
   readonly timeoutMs: number;
 }
 
-/** The reason for the end of a session: its owner closed it, or there was no keep-alive within the timeout. */
-export type SessionEnd = 'closed' | 'expired';
-
 /**
  * The result of a keep-alive. `alive`: the timeout has started again. `gone`: the session has ended or is about to end.
  * `notLeader`: no leader responded.

@@ -1,4 +1,4 @@
-import type { BrokerId, PartitionIndex, ProtocolOutcome, TopicId } from '@ottla/base';
+import { type BrokerId, noTopicId, type PartitionIndex, type ProtocolOutcome, type TopicId } from '@ottla/base';
 import {
   flag,
   integer,
@@ -73,4 +73,14 @@ export interface DeletedTopic {
   /** All zeros if the request had an unknown name. */
   readonly topicId: TopicId;
   readonly outcome: ProtocolOutcome;
+}
+
+/** The result for a topic that was not created. */
+export function uncreated(name: string, refused: ProtocolOutcome): CreatedTopic {
+  return { name, outcome: refused, topicId: noTopicId, partitions: -1, replicationFactor: -1 };
+}
+
+/** The result for a topic that was not deleted. */
+export function undeleted(reference: TopicReference, refused: ProtocolOutcome): DeletedTopic {
+  return { name: reference.name, topicId: reference.topicId ?? noTopicId, outcome: refused };
 }

@@ -33,7 +33,7 @@ import type { ReplicationSource } from '../state/topic.ts';
 import { recreatedLife } from '../state/topic-life.ts';
 import { foldTopicName, isInternalTopic, repeatedNames, topicNameProblem } from '../state/topic-name.ts';
 import { weighConfig, weighTopic } from '../state/weights.ts';
-import type { CreatedTopic, CreateTopics, CreateTopicsReply, NewTopic } from './commands.ts';
+import { type CreatedTopic, type CreateTopics, type CreateTopicsReply, type NewTopic, uncreated } from './commands.ts';
 import { sourceOfNewTopic, withReplication } from './default-replication.ts';
 
 /** Checks each topic, assigns its replicas, and returns its records. A refused topic does not affect the others. */
@@ -61,7 +61,7 @@ export function planTopicsAsGiven(
         })
       : undefined;
     if (!planned.ok || tooMany !== undefined) {
-      replies.push(refusal(topic.name, tooMany ?? (planned.ok ? success : planned.outcome)));
+      replies.push(uncreated(topic.name, tooMany ?? (planned.ok ? success : planned.outcome)));
       continue;
     }
     const topicId = context.randomTopicId();
@@ -215,8 +215,4 @@ function reply(image: MetadataImage, name: string, validateOnly: boolean): Creat
     partitions: partitions.length,
     replicationFactor: partitions[0]?.replicas.length ?? -1,
   };
-}
-
-function refusal(name: string, refused: ProtocolOutcome): CreatedTopic {
-  return { name, outcome: refused, topicId: noTopicId, partitions: -1, replicationFactor: -1 };
 }

@@ -1,5 +1,5 @@
 /** Plans the deletion of topics, named by name or by id. */
-import { ErrorCode, noTopicId, outcome, type ProtocolOutcome, success, type TopicId } from '@ottla/base';
+import { ErrorCode, noTopicId, outcome, success, type TopicId } from '@ottla/base';
 import { clusterConfigDeclarations } from '../configs/broker-configs.ts';
 import { brokerConfigValue } from '../configs/effective-config.ts';
 import { hasCapability } from '../features/levels.ts';
@@ -8,7 +8,13 @@ import { itemsPerCommandMax } from '../limits.ts';
 import type { Plan, PlanContext } from '../plan-context.ts';
 import type { MetadataRecord } from '../record.ts';
 import type { TopicState } from '../state/topic.ts';
-import type { DeletedTopic, DeleteTopics, DeleteTopicsReply, TopicReference } from './commands.ts';
+import {
+  type DeletedTopic,
+  type DeleteTopics,
+  type DeleteTopicsReply,
+  type TopicReference,
+  undeleted,
+} from './commands.ts';
 
 export function planDeleteTopics(
   image: MetadataImage,
@@ -21,16 +27,16 @@ export function planDeleteTopics(
   const repeatedAsGiven = repeatedKeys(command.topics, keyAsGiven);
   const topics = command.topics.map((reference, index): DeletedTopic => {
     if (index >= itemsPerCommandMax)
-      return refusal(
+      return undeleted(
         reference,
         outcome(ErrorCode.POLICY_VIOLATION, `One request deletes at most ${itemsPerCommandMax} topics.`),
       );
-    if (!allowed) return refusal(reference, outcome(ErrorCode.TOPIC_DELETION_DISABLED));
-    if (!isNamedOnce(reference)) return refusal(reference, namedWrongly);
+    if (!allowed) return undeleted(reference, outcome(ErrorCode.TOPIC_DELETION_DISABLED));
+    if (!isNamedOnce(reference)) return undeleted(reference, namedWrongly);
     if (repeated.has(keyOf(image, reference))) {
       // As in Kafka, the reply has the name and the id if the request gives one topic by its name and by its id.
       const topic = repeatedAsGiven.has(keyAsGiven(reference)) ? undefined : topicOf(image, reference);
-      return refusal(topic === undefined ? reference : { name: topic.name, topicId: topic.id }, namedTwice);
+      return undeleted(topic === undefined ? reference : { name: topic.name, topicId: topic.id }, namedTwice);
     }
     return deleteOne(image, reference, deletedIds);
   });
@@ -89,7 +95,7 @@ function deleteOne(image: MetadataImage, reference: TopicReference, deletedIds: 
   const { name, topicId } = reference;
   const topic = topicOf(image, reference);
   if (topic === undefined)
-    return refusal(
+    return undeleted(
       reference,
       name === undefined
         ? outcome(ErrorCode.UNKNOWN_TOPIC_ID, `There is no topic with id ${topicId ?? noTopicId}.`)
@@ -97,8 +103,4 @@ function deleteOne(image: MetadataImage, reference: TopicReference, deletedIds: 
     );
   deletedIds.add(topic.id);
   return { name: topic.name, topicId: topic.id, outcome: success };
-}
-
-function refusal(reference: TopicReference, refused: ProtocolOutcome): DeletedTopic {
-  return { name: reference.name, topicId: reference.topicId ?? noTopicId, outcome: refused };
 }

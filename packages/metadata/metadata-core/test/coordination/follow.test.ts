@@ -7,7 +7,6 @@ import { expect, test } from 'vitest';
 import {
   type CoordinationRecord,
   deltaBetween,
-  isEmptyDelta,
   type KeyState,
   leaderOf,
   type MetadataRecord,
@@ -93,7 +92,6 @@ test('a key that was written twice between two images has two events', () => {
   expect(delta.coordination?.keys).toMatchObject([{ key: '/a', before: undefined, after: { version: 2 } }]);
   expect(delta.revisions.map(({ keys }) => keys.map(({ key }) => key?.version))).toEqual([[1], [2]]);
   expect(delta.revisions.at(-1)?.revision).toBe(delta.coordination?.revision);
-  expect(isEmptyDelta(delta)).toBe(false);
 });
 
 test('a key that was created and deleted between two images is in no difference, but has events', () => {

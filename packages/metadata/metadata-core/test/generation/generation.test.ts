@@ -2,7 +2,6 @@
 import { ErrorCode } from '@ottla/base';
 import { expect, test } from 'vitest';
 import {
-  applyDelta,
   decodeRecords,
   deltaBetween,
   encodeRecords,
@@ -63,7 +62,7 @@ test('leader epochs and producer ids continue above those that logs may have fro
   for (const [index, { leaderEpoch }] of (topic?.partitions ?? []).entries())
     expect(leaderEpoch).toBe((copied?.partitions[index]?.leaderEpoch ?? 0) + leaderEpochsPerGeneration);
   expect(image.nextProducerId).toBe(nowMs * 1_000);
-  expect(applyDelta(before, deltaBetween(before, image))).toEqual(image);
+  expect(deltaBetween(before, image).partitions.map(({ after }) => after)).toEqual(topic?.partitions);
   expect(replayAll(before, decodeRecords(encodeRecords(records)))).toEqual(image);
 });
 
@@ -75,7 +74,7 @@ test('it starts once, and a follower of revisions must restart', () => {
   replayFollowing(before, records, revisions);
 
   expect(revisions).toEqual([]);
-  expect(deltaBetween(before, image).generation).toEqual(image.generation);
+  expect(deltaBetween(before, image).coordination?.revision).toBe(image.coordination.revision);
   expect(run(image, { kind: 'beginGeneration', generation: 1, nowMs }).records).toEqual([]);
 });
 

@@ -1,12 +1,10 @@
 import { ErrorCode, type LeaderEpoch, noTopicId, type TopicId } from '@ottla/base';
 import { expect, test } from 'vitest';
 import {
-  applyDelta,
   decodeRecords,
   deltaBetween,
   emptyImage,
   encodeRecords,
-  imageHash,
   type MetadataImage,
   type MirrorChange,
   type Revision,
@@ -158,7 +156,9 @@ test('snapshots and deltas have mirrors, notes and an unfinished promotion', () 
     mirrorOf(read)?.phase,
     mirrorOf(read)?.ends.get(1)?.endOffset,
   ]).toEqual(['', 'promoting', 5]);
-  expect(imageHash(applyDelta(emptyImage, deltaBetween(emptyImage, image)))).toBe(imageHash(image));
+  const { links, topicsCreated } = deltaBetween(emptyImage, image);
+  expect(links.map(({ after }) => after)).toEqual([image.links.get('old')]);
+  expect(topicsCreated.map(({ mirror }) => mirror)).toContain(mirrorOf(image));
 });
 
 test('restored metadata has its mirrors paused', () => {

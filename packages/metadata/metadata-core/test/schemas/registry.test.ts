@@ -2,10 +2,8 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   type AddVersion,
-  applyDelta,
   type ChangeRegistryReply,
   decodeRecords,
-  deltaBetween,
   emptyImage,
   encodeRecords,
   imageHash,
@@ -171,7 +169,7 @@ test('registrations, references and deletions agree with a model, also after a s
         [...image.registry.index],
         [...image.registry.uses],
       ]);
-      expect(imageHash(applyDelta(emptyImage, deltaBetween(emptyImage, image)))).toBe(imageHash(restored));
+      expect(imageHash(image)).toBe(imageHash(restored));
     }),
     { numRuns: 50 },
   );

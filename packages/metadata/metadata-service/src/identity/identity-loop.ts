@@ -2,7 +2,7 @@
  * The shell of `decideIdentity`: it probes the peers, remembers their calls, and carries out each decision. The metadata log calls
  * `permitted` if it has no store, and then `checkStored`. After that, `watch` continues until the node stops.
  */
-import { alignedTimers, backoffMs, chanceOf, type Platform, type RpcRegistration, wait } from '@ottla/base';
+import { alignedTimers, backoffMs, chanceOf, type Platform, type RpcRegistration, setNewest, wait } from '@ottla/base';
 import { type EntryId, type NodeId, raftRules, type StoredState } from '@ottla/raft-core';
 import { BootstrapResponder, type InitialVoter, type KnownDirectories } from '@ottla/raft-node';
 import type { IntroduceRequest, IntroduceResponse } from '@ottla/rpc';
@@ -309,10 +309,7 @@ export class IdentityLoop implements BootstrapGate {
 
   #noteCall(call: Call): void {
     const before = this.#calls.get(call.address);
-    this.#calls.delete(call.address);
-    this.#calls.set(call.address, { ...call, atMs: this.#elapsedMs });
-    const [oldest = ''] = this.#calls.keys();
-    if (this.#calls.size > callsKeptMax) this.#calls.delete(oldest);
+    setNewest(this.#calls, call.address, { ...call, atMs: this.#elapsedMs }, callsKeptMax);
     const isRoutine = call.caller === 'member' && this.#options.member() !== undefined;
     if (before?.caller !== call.caller && !isRoutine) this.#wake.abort();
   }

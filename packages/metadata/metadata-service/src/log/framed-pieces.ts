@@ -2,6 +2,7 @@
  * Encodes the pieces of a snapshot as one byte string, because nodes exchange snapshots in chunks of another size. Each
  * piece has its length (4 bytes) and its bytes.
  */
+import { concatBytes } from '@ottla/base';
 
 const lengthBytes = 4;
 
@@ -16,7 +17,7 @@ export function framePieces(pieces: readonly Uint8Array[]): readonly Uint8Array[
 
 /** Decodes the pieces, for any chunks. Undefined if bytes are missing or left over. */
 export function unframePieces(chunks: readonly Uint8Array[]): readonly Uint8Array[] | undefined {
-  const bytes = joined(chunks);
+  const bytes = concatBytes(chunks);
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const pieces: Uint8Array[] = [];
   let at = 0;
@@ -28,14 +29,4 @@ export function unframePieces(chunks: readonly Uint8Array[]): readonly Uint8Arra
     at = end;
   }
   return pieces;
-}
-
-function joined(chunks: readonly Uint8Array[]): Uint8Array {
-  const bytes = new Uint8Array(chunks.reduce((sum, { byteLength }) => sum + byteLength, 0));
-  let at = 0;
-  for (const chunk of chunks) {
-    bytes.set(chunk, at);
-    at += chunk.byteLength;
-  }
-  return bytes;
 }

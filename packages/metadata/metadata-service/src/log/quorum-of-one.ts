@@ -1,16 +1,11 @@
-import type { Crc32c, KeyValueStores, Platform } from '@ottla/base';
+import type { Platform } from '@ottla/base';
 import { membershipOf, type NodeId, type RaftLimits } from '@ottla/raft-core';
 import { noPeers } from '@ottla/raft-node';
 import { QuorumLog } from './quorum-log.ts';
+import type { StoredMetadataOptions } from './stored-metadata.ts';
 
-export interface QuorumOfOneOptions {
+export interface QuorumOfOneOptions extends StoredMetadataOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'randomness' | 'logger'>;
-  readonly stores: KeyValueStores;
-  /** The directory of the store. */
-  readonly path: string;
-  readonly crc32c: Crc32c;
-  readonly clusterId: string;
-  readonly nodeId: number;
   /** The node has been running before, so an empty log must be refused. */
   readonly expectExisting: boolean;
   /** Records outside of the store that it is bootstrapped, so that later starts have `expectExisting`. */

@@ -1,5 +1,5 @@
 /** Bootstraps the log of a single-node cluster from saved metadata, which becomes its first snapshot. */
-import type { BrokerId, Crc32c, KeyValueStores } from '@ottla/base';
+import type { BrokerId } from '@ottla/base';
 import {
   decodeRecords,
   emptyImage,
@@ -16,14 +16,9 @@ import { type LogIndex, membershipOf, type NodeId, type Term } from '@ottla/raft
 import { openRaftStorage } from '@ottla/raft-node';
 import { framePieces } from './framed-pieces.ts';
 import { MetadataLogError } from './metadata-log-error.ts';
+import type { StoredMetadataOptions } from './stored-metadata.ts';
 
-export interface RestoredLogOptions {
-  readonly stores: KeyValueStores;
-  /** The directory of the store, which must be empty. */
-  readonly path: string;
-  readonly crc32c: Crc32c;
-  readonly clusterId: string;
-  readonly nodeId: number;
+export interface RestoredLogOptions extends StoredMetadataOptions {
   /** A random id, which tells the restored cluster from the nodes of the earlier one. */
   readonly bootstrapId: string;
   /** The brokers of its host, the voter first. Each needs a log from the same options. Default: only this node. */

@@ -28,13 +28,13 @@ export class QuorumMetrics {
 
   /** Declares the metrics of the member. Before its start they have no values. */
   watch(member: Member): void {
-    declarePosition(this.#metrics, member);
-    declareMembers(this.#metrics, member);
+    declareStatus(this.#metrics, member);
+    declareFollowers(this.#metrics, member);
     declareCounts(this.#metrics, member);
   }
 }
 
-function declarePosition(metrics: Metrics, member: Member): void {
+function declareStatus(metrics: Metrics, member: Member): void {
   const single = (name: string, help: string, read: (node: QuorumNode) => number): void => {
     metrics.reading({ name: `ottla_raft_${name}`, help }, (report) => {
       const node = member();
@@ -45,12 +45,12 @@ function declarePosition(metrics: Metrics, member: Member): void {
   single('is_leader', '1 if this node is the metadata leader, otherwise 0.', (node) =>
     node.status().role === 'leader' ? 1 : 0,
   );
-  single('leader_id', 'The id of the metadata leader, as known to this node; -1 if it knows of none.', (node) => {
-    return node.status().leader ?? -1;
-  });
-  single('commit_index', 'The commit index of the metadata log on this node.', (node) => {
-    return node.status().commit;
-  });
+  single(
+    'leader_id',
+    'The id of the metadata leader, as known to this node; -1 if it knows of none.',
+    (node) => node.status().leader ?? -1,
+  );
+  single('commit_index', 'The commit index of the metadata log on this node.', (node) => node.status().commit);
   single(
     'applied_index',
     'The index of the last metadata log entry that this node has applied.',
@@ -67,32 +67,23 @@ function declarePosition(metrics: Metrics, member: Member): void {
   single(
     'log_bytes',
     'Size of the metadata log entries on this node, including some that the snapshot already covers.',
-    (node) => {
-      return node.status().logBytes;
-    },
+    (node) => node.status().logBytes,
   );
   single(
     'proposals_in_flight',
     'Changes that this node proposed as leader and whose result is not known yet.',
-    (node) => {
-      return node.openProposals;
-    },
+    (node) => node.openProposals,
+  );
+  single('voters', 'Voters of the metadata quorum.', (node) => node.status().membership.voters.length);
+  single(
+    'learners',
+    'Non-voting members: broker-only nodes and new members.',
+    (node) => node.status().membership.learners.length,
   );
 }
 
 /** Values that only the leader has. Other nodes do not have these series. */
-function declareMembers(metrics: Metrics, member: Member): void {
-  metrics.reading({ name: 'ottla_raft_voters', help: 'Voters of the metadata quorum.' }, (report) => {
-    const node = member();
-    if (node !== undefined) report(node.status().membership.voters.length);
-  });
-  metrics.reading(
-    { name: 'ottla_raft_learners', help: 'Non-voting members: broker-only nodes and new members.' },
-    (report) => {
-      const node = member();
-      if (node !== undefined) report(node.status().membership.learners.length);
-    },
-  );
+function declareFollowers(metrics: Metrics, member: Member): void {
   metrics.reading(
     {
       name: 'ottla_raft_follower_lag_entries',

@@ -14,19 +14,15 @@
 import {
   assert,
   backoffMs,
-  type Clock,
   chanceOf,
   ErrorCode,
-  type Logger,
   type MetadataOffset,
   outcome,
-  type Randomness,
+  type Platform,
   type RpcError,
-  type RpcNetwork,
   retryGraceMs,
   ThrottledLog,
   type Timer,
-  type Timers,
 } from '@ottla/base';
 import type { KeepAliveResult, SessionId } from '@ottla/metadata-core';
 import { peerEndpointOf } from '@ottla/raft-node';
@@ -52,13 +48,7 @@ import { encodeLeaderCommand, type LeaderCommand } from './wire/leader-command.t
 import { sizeOfWire } from './wire/wire-value.ts';
 
 export interface ForwarderOptions {
-  readonly platform: {
-    readonly clock: Clock;
-    readonly timers: Timers;
-    readonly randomness: Randomness;
-    readonly logger: Logger;
-    readonly rpc: RpcNetwork;
-  };
+  readonly platform: Pick<Platform, 'clock' | 'timers' | 'randomness' | 'logger' | 'rpc'>;
   readonly clusterId: string;
   readonly nodeId: number;
   readonly leadership: () => Leadership;

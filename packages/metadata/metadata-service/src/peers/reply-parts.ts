@@ -1,5 +1,5 @@
 /** Joins the parts of a long reply to a forwarded command. */
-import { ErrorCode, type MetadataOffset, outcome } from '@ottla/base';
+import { concatBytes, ErrorCode, type MetadataOffset, outcome } from '@ottla/base';
 import type { MetadataReply } from '@ottla/metadata-core';
 import type { ForwardedEnd, ForwardedOutcome, ForwardedReply } from '@ottla/rpc';
 import type { Result } from '../result.ts';
@@ -22,7 +22,7 @@ export class ReplyParts {
     for (const part of parts) this.#parts.push(part);
     if (more) return undefined;
     try {
-      const reply = decodeValue({ text: joined(this.#texts), parts: this.#parts }) as MetadataReply;
+      const reply = decodeValue({ text: concatBytes(this.#texts), parts: this.#parts }) as MetadataReply;
       return { kind: 'committed', reply, position: position as MetadataOffset };
     } catch (error) {
       if (!(error instanceof UnreadableError)) throw error;
@@ -33,16 +33,4 @@ export class ReplyParts {
 
 function outcomeOf({ code, message }: ForwardedOutcome): ReturnType<typeof outcome> {
   return outcome(code === 0 ? ErrorCode.UNKNOWN_SERVER_ERROR : (code as ErrorCode), message);
-}
-
-function joined(texts: readonly Uint8Array[]): Uint8Array {
-  const [first] = texts;
-  if (texts.length === 1 && first !== undefined) return first;
-  const all = new Uint8Array(texts.reduce((sum, { byteLength }) => sum + byteLength, 0));
-  let at = 0;
-  for (const text of texts) {
-    all.set(text, at);
-    at += text.byteLength;
-  }
-  return all;
 }

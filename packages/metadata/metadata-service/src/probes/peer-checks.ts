@@ -7,6 +7,7 @@
  */
 import {
   type BrokerId,
+  declareValue,
   hostAndPort,
   type Platform,
   type Repeater,
@@ -76,12 +77,11 @@ export class PeerChecks {
         throw new RpcError('failedPrecondition', `This node does not know node ${nodeId} as a member, or is stopping.`);
       return { fault: probe.fault, address: caller.address, processId: probe.processId ?? '' };
     });
-    options.platform.metrics.reading(
-      {
-        name: 'ottla_peer_port_reachable',
-        help: "0 if every other node that responds fails to connect to this node's peer port, otherwise 1. /readyz gives the reason.",
-      },
-      (report) => report(Number(this.#unreachableBecause === undefined)),
+    declareValue(
+      options.platform.metrics,
+      'ottla_peer_port_reachable',
+      "0 if every other node that responds fails to connect to this node's peer port, otherwise 1. /readyz gives the reason.",
+      () => Number(this.#unreachableBecause === undefined),
     );
   }
 

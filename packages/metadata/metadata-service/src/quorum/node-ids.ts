@@ -2,7 +2,7 @@
  * Chooses the ids of machines that join, on the leader. Reservations are only in its memory, so the next leader may assign an id again.
  * The admission then rejects the second machine, because the id runs at another address.
  */
-import { hostAndPort } from '@ottla/base';
+import { hostAndPort, setNewest } from '@ottla/base';
 import type { MetadataImage } from '@ottla/metadata-core';
 import { type Membership, membersOf } from '@ottla/raft-core';
 import { assignedIdEnd, reservedIdsMax } from '../limits.ts';
@@ -12,10 +12,7 @@ export class NodeIds {
   readonly #reserved = new Map<string, number>();
 
   reserve(address: string, id: number): void {
-    this.#reserved.delete(address);
-    this.#reserved.set(address, id);
-    const [oldest = ''] = this.#reserved.keys();
-    if (this.#reserved.size > reservedIdsMax) this.#reserved.delete(oldest);
+    setNewest(this.#reserved, address, id, reservedIdsMax);
   }
 
   /** A machine at the address of a known node gets that id, because it may only lack its volume. */

@@ -7,12 +7,7 @@
  * keeps the setting: an unnecessary generation ends locks, but a missing one could give a lock to two holders.
  */
 import { type Logger, pollUntil, succeeded } from '@ottla/base';
-import {
-  type BeginGeneration,
-  type BeginGenerationReply,
-  hasCapability,
-  type MetadataImage,
-} from '@ottla/metadata-core';
+import { type BeginGeneration, hasCapability, type MetadataImage, type OutcomeReply } from '@ottla/metadata-core';
 import { isVoter, membersOf } from '@ottla/raft-core';
 import { generationCheckMs } from '../limits.ts';
 import { queryMembers } from '../probes/query-members.ts';
@@ -65,7 +60,7 @@ export class GenerationKeeper {
     const generation = this.wanted ?? 0;
     if (log.leadership().kind !== 'leader' || generation <= image().generation.number) return;
     void submit({ kind: 'beginGeneration', generation, nowMs: platform.clock.wallMs() }).then((result) => {
-      const outcome = result.kind === 'committed' ? (result.reply as BeginGenerationReply).outcome : result.outcome;
+      const outcome = result.kind === 'committed' ? (result.reply as OutcomeReply).outcome : result.outcome;
       if (!succeeded(outcome)) {
         logger.error('metadata.generation.failed', { generation, error: outcome.message });
         return;

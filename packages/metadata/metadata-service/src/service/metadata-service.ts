@@ -15,6 +15,7 @@ import {
   outcome,
   type ProtocolOutcome,
   type RpcRegistration,
+  waitAtMost,
 } from '@ottla/base';
 import type {
   KeepAliveResult,
@@ -22,17 +23,16 @@ import type {
   MetadataCommand,
   MetadataImage,
   MetadataPublisher,
+  OutcomeReply,
   QuorumAccess,
   ReplyTo,
   Revision,
   SessionId,
   SubmitResult,
-  UnregisterBrokerReply,
   Watch,
   WatchFilter,
 } from '@ottla/metadata-core';
 import { membersOf } from '@ottla/raft-core';
-import { atMost } from '../at-most.ts';
 import { Balancer } from '../balancer/balancer.ts';
 import { entryBytesWanted, handOverMsMax, snapshotAfterBytes, stopGraceMs } from '../limits.ts';
 import type { Leadership, LogFollower } from '../log/replicated-log.ts';
@@ -190,7 +190,7 @@ export class MetadataService implements MetadataAccess {
 
   /** Before a stop: transfers the leadership of the metadata, if this node has it, so that the others need no election. */
   handOver(): Promise<void> {
-    return atMost(this.#options.platform.timers, handOverMsMax, this.#own.handOver());
+    return waitAtMost(this.#options.platform.timers, handOverMsMax, this.#own.handOver());
   }
 
   /** Refuses new commands, lets those in flight finish for a while, and closes the log. */
@@ -201,7 +201,7 @@ export class MetadataService implements MetadataAccess {
     this.#generations.stop();
     this.#stopLeading();
     this.#leaderContact?.stop();
-    if (wasRunning) await atMost(this.#options.platform.timers, stopGraceMs, this.#gate.finish());
+    if (wasRunning) await waitAtMost(this.#options.platform.timers, stopGraceMs, this.#gate.finish());
     this.#forwarder?.stop();
     await this.#options.log.stop();
   }
@@ -309,7 +309,7 @@ export class MetadataService implements MetadataAccess {
 
   async #unregister(brokerId: BrokerId): Promise<ProtocolOutcome> {
     const result = await this.#gate.submit({ kind: 'unregisterBroker', brokerId }, undefined);
-    return result.kind === 'committed' ? (result.reply as UnregisterBrokerReply).outcome : result.outcome;
+    return result.kind === 'committed' ? (result.reply as OutcomeReply).outcome : result.outcome;
   }
 
   #watchLeaderContact(hub: WatchHub): LeaderContact {

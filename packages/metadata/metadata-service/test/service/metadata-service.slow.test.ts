@@ -4,8 +4,8 @@
  */
 import { type BrokerId, ErrorCode, type Logger, type Randomness, silentLogger } from '@ottla/base';
 import {
-  applyDelta,
   type CreateTopics,
+  deltaBetween,
   emptyImage,
   imageHash,
   type MetadataImage,
@@ -111,13 +111,13 @@ test('a reply is returned after its records are durable and the publishers have 
   expect(events).toEqual(['published 0, 4 values', 'image has 0', 'published 1, 5 values', 'replied']);
 });
 
-test('the deltas, applied in order, result in every image', async () => {
+test('each delta is the difference from the image that was published before it', async () => {
   const { service } = await started(new CrashableStores());
   await service.submit(register);
   let followed: MetadataImage = emptyImage;
   const stop = service.subscribe((delta, image) => {
-    followed = applyDelta(followed, delta);
-    expect(imageHash(followed)).toBe(imageHash(image));
+    expect(delta).toEqual(deltaBetween(followed, image));
+    followed = image;
   });
 
   await Promise.all(['a', 'b', 'c'].map((name) => service.submit(create(name))));

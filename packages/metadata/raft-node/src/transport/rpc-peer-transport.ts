@@ -14,6 +14,7 @@ import {
   type RpcStreamHandler,
   restartGraceMs,
   serve,
+  setNewest,
   ThrottledLog,
 } from '@ottla/base';
 import { type Membership, type Message, membersOf, type NodeId } from '@ottla/raft-core';
@@ -270,10 +271,7 @@ export class RpcPeerTransport implements PeerTransport {
    * right.
    */
   #learnAddress(from: NodeId, address: string): void {
-    this.#announcedAddresses.delete(from);
-    this.#announcedAddresses.set(from, address);
-    const [oldest = from] = this.#announcedAddresses.keys();
-    if (this.#announcedAddresses.size > announcedAddressesMax) this.#announcedAddresses.delete(oldest);
+    setNewest(this.#announcedAddresses, from, address, announcedAddressesMax);
     const known = this.#links.get(from);
     if (known === undefined) return;
     if (known.link.isOpen) known.route.announce(address);

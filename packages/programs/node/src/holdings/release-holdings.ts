@@ -2,10 +2,9 @@
  * Releases the holdings of clients that have died with the last process, as their timeouts would. In a cluster, a holding whose
  * coordinator or leader is another node may still wait for its timeout.
  */
-import { describeError, ErrorCode, messageOf, type Platform, pollUntil } from '@ottla/base';
+import { describeError, ErrorCode, messageOf, type Platform, pollUntil, waitAtMost } from '@ottla/base';
 import { type BrokerServices, nodeCaller } from '@ottla/broker';
 import type { SessionId } from '@ottla/metadata-core';
-import { atMost } from '@ottla/metadata-service';
 import { keepAliveTimers } from '@ottla/platform-node';
 import { releaseRetryMs, releaseWaitMsMax } from '../limits.ts';
 import type { Holding, MemberHolding, TransactionHolding } from './holding.ts';
@@ -23,7 +22,7 @@ export async function releaseHoldings(
       logger.warn('holdings.release_failed', { ...holding, reason: messageOf(error) }),
     ),
   );
-  await atMost(time.timers, releaseWaitMsMax, Promise.all(releasing));
+  await waitAtMost(time.timers, releaseWaitMsMax, Promise.all(releasing));
   logger.info('holdings.released', { count: holdings.length });
 }
 

@@ -1,8 +1,7 @@
 /** What a recovery, the removal of a broker or a start from an older copy has left in the data directory. Only an operator deletes it. */
 
-import { type FileSystem, messageOf, type Platform } from '@ottla/base';
+import { type FileSystem, messageOf, type Platform, waitAtMost } from '@ottla/base';
 import { type NodeFinding, olderCopyPrefix } from '@ottla/broker';
-import { atMost } from '@ottla/metadata-service';
 import { setAsideListMsMax } from '../limits.ts';
 import { dataEntries } from './data-entries.ts';
 import { brokersFolderOf, removedMark } from './further-brokers.ts';
@@ -27,7 +26,7 @@ export function watchKeptDirectories(
         findings = found;
         reading = undefined;
       });
-    await atMost(timers, setAsideListMsMax, reading);
+    await waitAtMost(timers, setAsideListMsMax, reading);
     return findings;
   };
 }

@@ -1,7 +1,7 @@
 /** What `ottla doctor` and the metrics report about metadata that differs, and about stores and directories that are set aside. */
-import type { Platform } from '@ottla/base';
+import { type Platform, waitAtMost } from '@ottla/base';
 import type { NodeFinding } from '@ottla/broker';
-import { atMost, type MetadataComparison } from '@ottla/metadata-service';
+import type { MetadataComparison } from '@ottla/metadata-service';
 import { setAsideListMsMax } from '../limits.ts';
 import { watchKeptDirectories } from './kept-directories.ts';
 import { setAsideStores } from './metadata-repair.ts';
@@ -40,7 +40,7 @@ export async function watchMetadataCopy(
   );
   const examineKept = watchKeptDirectories({ files, timers }, directory);
   return async () => {
-    const [kept] = await Promise.all([examineKept(), atMost(timers, setAsideListMsMax, refresh())]);
+    const [kept] = await Promise.all([examineKept(), waitAtMost(timers, setAsideListMsMax, refresh())]);
     const differingMembers = (await comparison?.differingMembers()) ?? [];
     return [...differingMembers.map(differingFinding), ...paths.map(setAsideFinding), ...kept];
   };
