@@ -275,10 +275,7 @@ export class DiskPartitionLog implements PartitionLog {
   describe(): LogDescription {
     const core = this.#core;
     return {
-      topicId: this.topicId,
-      partition: this.partition,
       state: core.status.state,
-      startOffset: this.startOffset,
       endOffset: this.endOffset,
       durableEndOffset: this.durableEndOffset,
       recoveryOffset: core.checkpoint.offset as Offset,
@@ -286,7 +283,6 @@ export class DiskPartitionLog implements PartitionLog {
       segmentCount: core.segments.all.length,
       pendingBytes: core.commit.pendingBytes,
       tailCacheBytes: core.tail.bytes,
-      producerCount: core.producers.count,
       directory: core.location.directory,
       repairs: core.damage.content.repairs,
       recordTimesFrom: core.marks.recordTimesFrom as Offset,

@@ -1,11 +1,5 @@
 /** All bounds of this package, each with its effect. */
 
-/**
- * Queued bytes of one log that are not durable yet. From here on, a broker should pause the connections that write to
- * it.
- */
-export const PENDING_BYTES_HIGH: number = 32 * 1024 * 1024;
-
 /** Queued bytes of one log that are not durable yet. An append that would exceed this is refused as `busy`. */
 export const PENDING_BYTES_MAX: number = 64 * 1024 * 1024;
 

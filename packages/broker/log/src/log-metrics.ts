@@ -1,5 +1,5 @@
 /** Disk metrics: the duration and size of writes and syncs. All logs share them. */
-import { type Count, type Counter, type Distribution, type Metrics, silentMetrics } from '@ottla/base';
+import { type Count, type Counter, type Distribution, declareValue, type Metrics, silentMetrics } from '@ottla/base';
 
 const diskSeconds = [0.00005, 0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 5];
 const groupBytes = [1024, 4096, 16_384, 65_536, 262_144, 1_048_576, 4_194_304, 16_777_216];
@@ -110,9 +110,7 @@ function createCompactionMetrics(metrics: Metrics): CompactionMetrics {
 
 /** Declares the sizes of the caches of all logs. */
 export function declareCaches(metrics: Metrics, shared: MeasuredCaches, tailBytesMax: number): void {
-  const single = (name: string, help: string, read: () => number): void => {
-    metrics.reading({ name, help }, (report) => report(read()));
-  };
+  const single = (name: string, help: string, read: () => number): void => declareValue(metrics, name, help, read);
   single('ottla_tail_cache_bytes', 'Recently appended bytes kept for readers.', () => shared.tailBudget.bytes);
   single('ottla_tail_cache_max_bytes', 'The upper limit for ottla_tail_cache_bytes.', () => tailBytesMax);
   single(

@@ -50,10 +50,7 @@ export type LogState = 'open' | 'noSpace' | 'failed' | 'closed';
 
 /** The state of a log, for people, metrics and background work. */
 export interface LogDescription {
-  readonly topicId: TopicId;
-  readonly partition: PartitionIndex;
   readonly state: LogState;
-  readonly startOffset: Offset;
   readonly endOffset: Offset;
   readonly durableEndOffset: Offset;
   readonly recoveryOffset: Offset;
@@ -62,7 +59,6 @@ export interface LogDescription {
   /** Queued bytes that are not durable. */
   readonly pendingBytes: number;
   readonly tailCacheBytes: number;
-  readonly producerCount: number;
   readonly directory: string;
   /** The last repairs, the oldest first. */
   readonly repairs: readonly LogRepair[];

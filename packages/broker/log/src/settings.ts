@@ -1,15 +1,4 @@
-import type {
-  BufferPool,
-  Clock,
-  CodecId,
-  Compression,
-  Crc32c,
-  FileSystem,
-  Logger,
-  Randomness,
-  Timers,
-  WorkerPool,
-} from '@ottla/base';
+import type { CodecId, Platform, Randomness } from '@ottla/base';
 
 /**
  * When an append counts as durable: `group` after its sync, `os` (Kafka's behaviour) when the operating system has the
@@ -129,16 +118,10 @@ export interface JournalOptions {
 }
 
 /** The ports that a log works through. */
-export interface LogPorts {
-  readonly files: FileSystem;
-  readonly buffers: BufferPool;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly crc32c: Crc32c;
-  readonly compression: Compression;
-  readonly workerPool: WorkerPool;
-  readonly logger: Logger;
-}
+export type LogPorts = Pick<
+  Platform,
+  'files' | 'buffers' | 'clock' | 'timers' | 'crc32c' | 'compression' | 'workerPool' | 'logger'
+>;
 
 /** The volume of the logs, as the node has last measured it. */
 export interface LogVolume {

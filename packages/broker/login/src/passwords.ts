@@ -1,5 +1,5 @@
 /** Makes and checks the credentials of users (RFC 5802). A password and its salted form are never stored. */
-import type { HashAlgorithm, Hashing, Platform } from '@ottla/base';
+import { type HashAlgorithm, type Hashing, type Platform, waitAtMost } from '@ottla/base';
 import {
   credentialKey,
   firstUser,
@@ -60,14 +60,7 @@ export class Passwords {
       this.#catchingUp = metadata.caughtUp();
       return this.#catchingUp;
     });
-    const caughtUp = this.#nextCatchUp;
-    return new Promise<void>((resolve) => {
-      const timer = timers.after(newestUsersMsMax, resolve);
-      void caughtUp.then(() => {
-        timer.cancel();
-        resolve();
-      });
-    });
+    return waitAtMost(timers, newestUsersMsMax, this.#nextCatchUp);
   }
 
   /**

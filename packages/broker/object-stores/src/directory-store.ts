@@ -12,9 +12,8 @@ import {
   type ObjectStoreTools,
   systemCodeOf,
 } from '@ottla/base';
-import { directoryRequestsMax, listedKeysMax, pieceBytesMax } from './limits.ts';
+import { directoryRequestsMax, listedKeysMax, pieceBytesMax, unsyncedBytesMax } from './limits.ts';
 import { piecesOf, RequestQueue, type Watch } from './request-queue.ts';
-import { writeInPieces } from './write-in-pieces.ts';
 
 /** The folder of files that are being written. No key begins with it. */
 const unfinished = '.unfinished';
@@ -170,4 +169,21 @@ function ignoring(code: string): (error: unknown) => undefined {
     if (systemCodeOf(error) !== code) throw error;
     return undefined;
   };
+}
+
+/** Creates a file, and syncs all but its last pieces. */
+async function writeInPieces(path: string, pieces: Iterable<Uint8Array>): Promise<void> {
+  const file = await open(path, 'w', 0o660);
+  try {
+    let unsyncedBytes = 0;
+    for (const piece of pieces) {
+      await file.appendFile(piece);
+      unsyncedBytes += piece.length;
+      if (unsyncedBytes < unsyncedBytesMax) continue;
+      await file.datasync();
+      unsyncedBytes = 0;
+    }
+  } finally {
+    await file.close();
+  }
 }

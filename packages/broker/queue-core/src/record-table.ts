@@ -7,7 +7,7 @@
  *                 └───── back-off ────┴── release, expiry ──┘                                                    │
  *                                     └────────────────────────────── redrive ───────────────────────────────────┘
  */
-import { assert } from '@ottla/base';
+import { assert, countWhile } from '@ottla/base';
 import { OffsetIndex } from './collections/offset-index.ts';
 import { estimatedBytes, pageOffsets } from './limits.ts';
 import type { ListedState } from './types.ts';
@@ -329,13 +329,8 @@ export class RecordTable {
 
   /** The index in `#sorted` of the first page that ends above the offset. */
   #sortedIndexOf(offset: number): number {
-    let [low, high] = [0, this.#sorted.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.#sorted[middle] as Page).startOffset + pageOffsets <= offset) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    const pages = this.#sorted;
+    return countWhile(pages.length, (index) => (pages[index] as Page).startOffset + pageOffsets <= offset);
   }
 
   #create(index: number): Page {

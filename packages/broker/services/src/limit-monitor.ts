@@ -1,17 +1,16 @@
 /** The limits that fill up over time. Each row gives one series of `ottla_limit_used_ratio`, and a warning of `ottla doctor`. */
 import type { Metrics } from '@ottla/base';
 import { PRODUCERS_MAX } from '@ottla/log';
-import { type LimitUsage, type MetadataAccess, metadataLimitUsage, type NodeDefaults } from '@ottla/metadata-core';
+import { type LimitUsage, type MetadataAccess, metadataLimitUsage } from '@ottla/metadata-core';
 import type { PartitionTable } from '@ottla/partitions';
 import type { NodeFinding } from './admin/node-finding.ts';
 import { declaredUses } from './declared-uses.ts';
 import { declaredUsesMax, limitWarningShare } from './limits.ts';
 import { scheduleUsage } from './schedules/schedule-problems.ts';
+import type { ServiceContext } from './service-context.ts';
 
-interface LimitContext {
+interface LimitContext extends ServiceContext<'partitions' | 'defaults'> {
   readonly metadata: Pick<MetadataAccess, 'image'>;
-  readonly partitions: PartitionTable;
-  readonly defaults: NodeDefaults;
   readonly heapBytesMax?: number | undefined;
   /** The parts of this node that have a limit of their own. */
   readonly parts: readonly { limitUsage(): LimitUsage | LimitUsage[] }[];

@@ -1,20 +1,17 @@
 /** The interface between a broker and its object storage. The `tiers` package implements it, and is loaded only if a bucket is set. */
 
-import type { BrokerId, Clock } from '@ottla/base';
+import type { Clock } from '@ottla/base';
 import type { GroupReplies } from '@ottla/coordinators';
-import type { MetadataAccess, NodeDefaults } from '@ottla/metadata-core';
 import type { Partition, PartitionTiers, PointHolds, Submitted } from '@ottla/partitions';
 import type { StorageAdministration } from './admin/storage-service.ts';
 import type { GroupRequest } from './groups/groups-types.ts';
 import type { PeerCallServer } from './peers/peer-call-server.ts';
 import type { PeerCalls } from './peers/peer-calls.ts';
+import type { ServiceContext } from './service-context.ts';
 
-export interface RemoteStorageParts {
+export interface RemoteStorageParts extends ServiceContext<'nodeId' | 'metadata' | 'defaults'> {
   /** The clock of the node, which knows when nothing may expire. */
   readonly clock: Clock;
-  readonly nodeId: BrokerId;
-  readonly metadata: MetadataAccess;
-  readonly defaults: NodeDefaults;
   readonly peers: Pick<PeerCalls, 'call'>;
   readonly server: Pick<PeerCallServer, 'handle'>;
   readonly holds: PointHolds;

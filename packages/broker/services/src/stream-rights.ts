@@ -2,15 +2,11 @@
  * Tracks the topics that a produce or fetch stream was allowed to use, and ends the stream when ACL changes have revoked all of them. One
  * stream serves all topics of a client, so until then only the requests for the revoked topics are rejected.
  */
-import type { Admission } from '@ottla/admission';
 import type { ProtocolOutcome, TopicId } from '@ottla/base';
 import type { Caller } from '@ottla/login';
-import type { MetadataAccess } from '@ottla/metadata-core';
+import type { ServiceContext } from './service-context.ts';
 
-interface StreamRightsContext {
-  readonly admission: Admission;
-  readonly metadata: MetadataAccess;
-}
+type StreamRightsContext = ServiceContext<'admission' | 'metadata'>;
 
 /** Gets the refusal when a stream has lost its right on the last of its topics. It is called once. */
 export type RightsLost = (refusal: ProtocolOutcome) => void;

@@ -1,4 +1,5 @@
 /** The metrics that are computed at each scrape. The counters of requests are in `bucket/bucket.ts`. */
+import { declareValue } from '@ottla/base';
 import { whyNoBackupPoints } from '@ottla/metadata-core';
 import type { StoredPartition } from '@ottla/rpc';
 import type { StorageContext } from './context.ts';
@@ -11,10 +12,7 @@ export function declareReadings(
 ): void {
   const { metrics, metadata, clock, cache } = context;
   const single = (name: string, help: string, value: () => number | undefined): void =>
-    metrics.reading({ name, help }, (report) => {
-      const found = value();
-      if (found !== undefined) report(found);
-    });
+    declareValue(metrics, name, help, value);
   const byTopic = (name: string, help: string, value: (partition: StoredPartition) => number): void =>
     metrics.reading({ name, help, labels: ['topic'] }, (report) => {
       const sums = new Map<string, number>();

@@ -1,4 +1,5 @@
 /** Encodes the keys and values of a coordinator's records. */
+import { concatBytes } from '@ottla/base';
 import { Writer } from '@ottla/kafka-protocol';
 import { sharedBufferBytes } from '../limits.ts';
 
@@ -22,20 +23,10 @@ export function written(version: number, encode: (writer: Writer) => void): Uint
   const own = shared.finish().slice(chunksTaken);
   chunksTaken += own.length;
   const [first] = own;
-  return own.length === 1 && first !== undefined ? first : joined(own);
+  return own.length === 1 && first !== undefined ? first : concatBytes(own);
 }
 
 function renewShared(): void {
   shared = new Writer(sharedBufferBytes);
   chunksTaken = 0;
-}
-
-function joined(chunks: readonly Uint8Array[]): Uint8Array {
-  const bytes = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0));
-  let at = 0;
-  for (const chunk of chunks) {
-    bytes.set(chunk, at);
-    at += chunk.length;
-  }
-  return bytes;
 }

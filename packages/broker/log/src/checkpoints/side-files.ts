@@ -65,49 +65,31 @@ export const snapshotFormat: SideFileFormat<ProducerStates> = {
   },
 };
 
+const isNatural = (value: unknown): boolean => isInteger(value, 0);
+const isNaturalOrAbsent = (value: unknown): boolean => value === undefined || isNatural(value);
+
+const partitionFields: Readonly<Record<keyof PartitionFile, (value: unknown) => boolean>> = {
+  topicId: (value) => typeof value === 'string',
+  partition: isNatural,
+  startOffset: isNatural,
+  recoveryOffset: isNatural,
+  recoverySegment: isNatural,
+  recoveryPosition: isNatural,
+  flushPolicy: (value) => value === 'group' || value === 'os',
+  snapshotOffset: (value) => isInteger(value, -1),
+  recordTimesFrom: isNaturalOrAbsent,
+  compactedOffset: isNaturalOrAbsent,
+  compactionEndOffset: isNaturalOrAbsent,
+  removedTombstonesEnd: isNaturalOrAbsent,
+  highWatermark: isNaturalOrAbsent,
+  segments: (value) => isIntegerRows(value, segmentColumns),
+};
+
 function parsePartition(value: unknown): PartitionFile | undefined {
   const fields = asObject(value);
-  if (fields === undefined) return undefined;
-  const topicId = fields.get('topicId');
-  const partition = fields.get('partition');
-  const flushPolicy = fields.get('flushPolicy');
-  const segments = fields.get('segments');
-  const startOffset = fields.get('startOffset');
-  const recoveryOffset = fields.get('recoveryOffset');
-  const recoverySegment = fields.get('recoverySegment');
-  const recoveryPosition = fields.get('recoveryPosition');
-  const snapshotOffset = fields.get('snapshotOffset');
-  const recordTimesFrom = fields.get('recordTimesFrom');
-  const compactedOffset = fields.get('compactedOffset');
-  const compactionEndOffset = fields.get('compactionEndOffset');
-  const removedTombstonesEnd = fields.get('removedTombstonesEnd');
-  const highWatermark = fields.get('highWatermark');
-  if (typeof topicId !== 'string' || !isInteger(partition, 0)) return undefined;
-  if (flushPolicy !== 'group' && flushPolicy !== 'os') return undefined;
-  if (!isInteger(startOffset, 0) || !isInteger(recoveryOffset, 0) || !isInteger(recoverySegment, 0)) return undefined;
-  if (!isInteger(recoveryPosition, 0) || !isInteger(snapshotOffset, -1)) return undefined;
-  if (recordTimesFrom !== undefined && !isInteger(recordTimesFrom, 0)) return undefined;
-  if (compactedOffset !== undefined && !isInteger(compactedOffset, 0)) return undefined;
-  if (compactionEndOffset !== undefined && !isInteger(compactionEndOffset, 0)) return undefined;
-  if (removedTombstonesEnd !== undefined && !isInteger(removedTombstonesEnd, 0)) return undefined;
-  if (highWatermark !== undefined && !isInteger(highWatermark, 0)) return undefined;
-  if (!isIntegerRows(segments, segmentColumns)) return undefined;
-  return {
-    topicId,
-    partition,
-    startOffset,
-    recoveryOffset,
-    recoverySegment,
-    recoveryPosition,
-    flushPolicy,
-    snapshotOffset,
-    recordTimesFrom,
-    compactedOffset,
-    compactionEndOffset,
-    removedTombstonesEnd,
-    highWatermark,
-    segments,
-  };
+  const checks = Object.entries(partitionFields);
+  if (fields === undefined || !checks.every(([name, isValid]) => isValid(fields.get(name)))) return undefined;
+  return Object.fromEntries(checks.map(([name]) => [name, fields.get(name)])) as unknown as PartitionFile;
 }
 
 /** The producer states, if `value` has the right form; otherwise undefined. */

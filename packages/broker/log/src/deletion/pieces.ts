@@ -1,4 +1,5 @@
 /** Lets retention delete a part of a segment. A partition with one segment of 1 GiB could otherwise free nothing on a full volume. */
+import { countWhile } from '@ottla/base';
 import type { SparseIndex } from '../indexes/sparse-index.ts';
 import { SEGMENT_PIECES_MAX } from '../limits.ts';
 import type { Segment } from '../segments/segment.ts';
@@ -38,12 +39,6 @@ export function piecesOf(segment: Segment): LocalSegment[] {
 
 /** An entry of the time index has the largest timestamp of all batches before its position. */
 function largestTimeBefore(times: SparseIndex, position: number): number {
-  let low = 0;
-  let high = times.count;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (times.position(middle) <= position) low = middle + 1;
-    else high = middle;
-  }
-  return low === 0 ? -1 : times.key(low - 1);
+  const count = countWhile(times.count, (index) => times.position(index) <= position);
+  return count === 0 ? -1 : times.key(count - 1);
 }

@@ -1,5 +1,5 @@
 /** The rows of the index by key, and the questions about them. `indexKeysTask` has their layout. */
-import type { Platform } from '@ottla/base';
+import { concatBytes, type Platform } from '@ottla/base';
 import {
   DECOMPRESSION_LIMITS,
   type IndexKeysOutput,
@@ -63,21 +63,11 @@ export function keyRowsOf(
   chunks: readonly Uint8Array[],
   bounds: { readonly startOffset: number; readonly rowsMax: number },
 ): IndexKeysOutput | Promise<IndexKeysOutput> {
-  const batches = chunks.length === 1 ? (chunks[0] as Uint8Array) : joined(chunks);
+  const batches = chunks.length === 1 ? (chunks[0] as Uint8Array) : concatBytes(chunks);
   const input = { batches, ...bounds, ...DECOMPRESSION_LIMITS };
   if (batches.length <= KEY_SCAN_MAIN_THREAD_BYTES_MAX) {
     const found = indexKeysTask.run({ ...input, outputBytesMax: MAIN_THREAD_OPENED_BYTES_MAX }, ports);
     if (found.unreadable.length === 0) return found;
   }
   return ports.workerPool.run(indexKeysTask, input);
-}
-
-function joined(chunks: readonly Uint8Array[]): Uint8Array {
-  const batches = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0));
-  let position = 0;
-  for (const chunk of chunks) {
-    batches.set(chunk, position);
-    position += chunk.length;
-  }
-  return batches;
 }

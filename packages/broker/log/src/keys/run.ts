@@ -8,7 +8,7 @@
  *     filter = the blocks of `run-filter.ts`, with the same checksums; none if the run has one leaf
  *     header = a block with the format's version and the fields of `RunHeader`, as float64
  */
-import type { Crc32c } from '@ottla/base';
+import { type Crc32c, countWhile } from '@ottla/base';
 import type { KeyHash } from '@ottla/record-batch';
 import { KEY_RUN_ROWS_MAX } from '../limits.ts';
 import { hashAt, type KeyRow, matchAt, offsetAt, type RowQuery, viewOf } from './rows.ts';
@@ -111,14 +111,9 @@ export class Run {
     for (const { firstBlock, rowCount } of this.#levels) {
       const child = Math.max(0, before - 1);
       const rows = await this.#block(firstBlock + child);
-      let low = 0;
-      let high = Math.min(rowsPerBlock, rowCount - child * rowsPerBlock);
-      while (low < high) {
-        const middle = (low + high) >>> 1;
-        if ((hashAt(rows, middle) - hash || offsetAt(rows, middle) - offset) < 0) low = middle + 1;
-        else high = middle;
-      }
-      before = child * rowsPerBlock + low;
+      const count = Math.min(rowsPerBlock, rowCount - child * rowsPerBlock);
+      const isBefore = (row: number): boolean => (hashAt(rows, row) - hash || offsetAt(rows, row) - offset) < 0;
+      before = child * rowsPerBlock + countWhile(count, isBefore);
     }
     return before;
   }

@@ -1,4 +1,4 @@
-import { type Count, OttlaError, type Platform } from '@ottla/base';
+import { type Count, OttlaError, type Platform, setNewest } from '@ottla/base';
 import { FilePool } from '../files/file-pool.ts';
 import { KEY_BLOCKS_CACHED_MAX, KEY_FILES_OPEN_MAX, KEY_TABLE_ROWS_MAX, KEY_TABLES_ROWS_MAX } from '../limits.ts';
 import { RecentReads } from './recent-reads.ts';
@@ -56,8 +56,6 @@ export class KeyIndexShared {
   }
 
   remember(id: number, block: DataView): void {
-    this.#blocks.delete(id);
-    this.#blocks.set(id, block);
-    if (this.#blocks.size > KEY_BLOCKS_CACHED_MAX) this.#blocks.delete(this.#blocks.keys().next().value as number);
+    setNewest(this.#blocks, id, block, KEY_BLOCKS_CACHED_MAX);
   }
 }

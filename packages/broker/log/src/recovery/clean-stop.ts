@@ -48,10 +48,6 @@ export class CleanStop {
     this.isComplete = this.#lines.delete(completeKey);
   }
 
-  get size(): number {
-    return this.#lines.size;
-  }
-
   /** Returns the log's entry, but only once. */
   take(key: string): LastStop {
     const line = this.#lines.get(key);

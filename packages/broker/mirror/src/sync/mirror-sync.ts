@@ -1,4 +1,4 @@
-import { ErrorCode, messageOf, type Repeater, repeat, SerialQueues } from '@ottla/base';
+import { ErrorCode, messageOf, type Repeater, repeat, SerialQueues, waitAtMost } from '@ottla/base';
 import { SourceClient, type SourceConfig } from '@ottla/kafka-source';
 import { type MirrorState, mirrorCoordinator, topicsOfMirror, unknownMirror } from '@ottla/metadata-core';
 import { sourceConfigOf } from '../context.ts';
@@ -152,13 +152,7 @@ export class MirrorSync {
 
   /** Waits for `work`, which must not reject, but at most this long. */
   within(ms: number, work: Promise<unknown>): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = this.#context.timers.after(ms, resolve);
-      void work.finally(() => {
-        timer.cancel();
-        resolve();
-      });
-    });
+    return waitAtMost(this.#context.timers, ms, work);
   }
 
   close(): void {

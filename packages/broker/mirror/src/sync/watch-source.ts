@@ -1,8 +1,8 @@
 /** Reports changes in the source cluster that a mirror does not copy, because it is paused or has promoted topics (made them writable). */
-import { topicsOfMirror } from '@ottla/metadata-core';
-import { isFinished, promotedTopics } from '../plans/choice.ts';
+import { type MetadataImage, type MirrorState, topicByName, topicsOfMirror } from '@ottla/metadata-core';
+import { choiceOf, chosenTopics, isFinished, promotedTopics } from '../plans/choice.ts';
 import { laterWrites } from '../plans/decide-promotion.ts';
-import { uncopiedTopics } from '../plans/uncopied-topics.ts';
+import { type Notice, warning } from '../plans/notices.ts';
 import { listTopics, readOffsets } from './read-source.ts';
 import { unfollowedAcls } from './sync-access.ts';
 import type { SyncResult, SyncRun } from './sync-run.ts';
@@ -27,4 +27,25 @@ export async function watchSource(run: SyncRun): Promise<SyncResult> {
   const acls = isFinished(metadata.image(), mirror()) ? await unfollowedAcls(run) : [];
   const names = all.map(({ name }) => name);
   return { count: promoted.size, notices: [...writes, ...uncopiedTopics(metadata.image(), mirror(), names), ...acls] };
+}
+
+/**
+ * Finds the topics that the patterns of a mirror choose, and for which it creates no mirror topic. `planTopics` names those that it cannot
+ * create. `names` are those at the source.
+ */
+function uncopiedTopics(image: MetadataImage, mirror: MirrorState, names: readonly string[]): Notice[] {
+  const promoted = promotedTopics(image, mirror);
+  const update = `"ottla mirror update ${mirror.name} --topics '${choiceOf(mirror).topics}'"`;
+  const paused = mirror.isPaused ? `the mirror is paused; run "ottla mirror resume ${mirror.name}"` : undefined;
+  const ofMirror = isFinished(image, mirror)
+    ? `the mirror has ended with its promotion; ${update} begins a further stage`
+    : paused;
+  const ofDeleted =
+    'it was promoted, and deleted or replaced here since; copy it with a new mirror, or leave it out with --exclude-topics';
+  return [...chosenTopics(choiceOf(mirror), names)].flatMap((name) => {
+    const reason = promoted.has(name) ? ofDeleted : ofMirror;
+    const copying = image.links.get(topicByName(image, name)?.mirror?.link ?? '');
+    if (reason === undefined || copying?.sourceClusterId === mirror.sourceClusterId) return [];
+    return [warning('topic', name, `topic ${name} of the source is not copied, because ${reason}`)];
+  });
 }

@@ -216,7 +216,7 @@ export class MetadataPublisher {
     if (after?.replicas.includes(this.#context.nodeId) !== true) {
       if (partition !== undefined) this.#leave(partition);
     } else if (partition !== undefined) {
-      const settings = this.#settings(image, topicName);
+      const settings = this.#settingsOf(image, topicName);
       const ofLog = replicaLogSettings(settings.log, image, after, this.#context.nodeId);
       if (ofLog.flushPolicy !== partition.log.settings.flushPolicy) partition.log.configure(ofLog);
       partition.takeRole(after, settings.minInsyncReplicas);
@@ -230,7 +230,7 @@ export class MetadataPublisher {
    * turn.
    */
   #open(topicId: TopicId, topicName: string, index: PartitionIndex): void {
-    const { logManager, metadata } = this.#context;
+    const { logManager, metadata, partitions, logger } = this.#context;
     this.#opening.set(topicId, (this.#opening.get(topicId) ?? 0) + 1);
     this.#jobs.add(async () => {
       let log: PartitionLog | undefined;
@@ -239,9 +239,10 @@ export class MetadataPublisher {
         if (image.topics.has(topicId))
           log =
             logManager.get(topicId, index) ??
-            (await logManager.create(topicId, index, this.#settings(image, topicName).log));
+            (await logManager.create(topicId, index, this.#settingsOf(image, topicName).log));
       } catch (error) {
-        this.#goOffline({ topicId, topic: topicName, partition: index, reason: messageOf(error) });
+        logger.error('partition.offline', { topicId, topic: topicName, partition: index, reason: messageOf(error) });
+        partitions.goOffline(topicId, index);
       }
       this.#noLongerOpening(topicId);
       if (log !== undefined) this.#opened(log, topicName);
@@ -254,16 +255,6 @@ export class MetadataPublisher {
     const left = (this.#opening.get(topicId) ?? 1) - 1;
     if (left === 0) this.#opening.delete(topicId);
     else this.#opening.set(topicId, left);
-  }
-
-  #goOffline(what: {
-    readonly topicId: TopicId;
-    readonly topic: string;
-    readonly partition: PartitionIndex;
-    readonly reason: string;
-  }): void {
-    this.#context.logger.error('partition.offline', what);
-    this.#context.partitions.goOffline(what.topicId, what.partition);
   }
 
   /**
@@ -285,7 +276,7 @@ export class MetadataPublisher {
       this.#removeLog(log.topicId, log.partition);
       return;
     }
-    const settings = this.#settings(image, topicName);
+    const settings = this.#settingsOf(image, topicName);
     log.configure(replicaLogSettings(settings.log, image, state, nodeId));
     const traffic = this.#context.traffic.of(topicName);
     const identity = { topicId: log.topicId, topicName, index: log.partition, log, traffic };
@@ -322,7 +313,7 @@ export class MetadataPublisher {
       for (const partition of this.#context.partitions.topicWithId(topic.id)?.partitions ?? []) {
         if (partition === undefined || (isOpen && partition.mode.kind === 'open' && partition.mode.isSealed !== true))
           continue;
-        const settings = this.#settings(image, topic.name);
+        const settings = this.#settingsOf(image, topic.name);
         if (settings.mode.kind === partition.mode.kind) partition.takeMode(settings.mode);
         else this.#apply(partition, settings);
       }
@@ -335,7 +326,7 @@ export class MetadataPublisher {
     for (const { id, name, partitions } of this.#context.partitions.topics()) {
       if (!hasNewPhase && before?.ranges.get(id) === after?.ranges.get(id)) continue;
       for (const partition of partitions) {
-        if (partition !== undefined) this.#apply(partition, this.#settings(image, name));
+        if (partition !== undefined) this.#apply(partition, this.#settingsOf(image, name));
         if (!hasNewPhase) continue;
         // The offsets of jobs that were finished after the point will belong to other jobs.
         partition?.log.noteFinished(0 as Offset);
@@ -349,7 +340,7 @@ export class MetadataPublisher {
     for (const { resource } of delta.configs) {
       if (resource.type === ConfigResourceType.broker) {
         for (const partition of this.#context.partitions)
-          this.#apply(partition, this.#settings(image, partition.topicName));
+          this.#apply(partition, this.#settingsOf(image, partition.topicName));
         return;
       }
     }
@@ -357,7 +348,7 @@ export class MetadataPublisher {
       if (resource.type !== ConfigResourceType.topic) continue;
       const local = this.#context.partitions.topicNamed(resource.name);
       if (local === undefined) continue;
-      const settings = this.#settings(image, resource.name);
+      const settings = this.#settingsOf(image, resource.name);
       for (const partition of local.partitions) if (partition !== undefined) this.#apply(partition, settings);
     }
   }
@@ -367,10 +358,6 @@ export class MetadataPublisher {
     partition.log.configure(replicaLogSettings(settings.log, metadata.image(), partition.state, nodeId));
     partition.takeMode(settings.mode);
     partition.requireReplicas(settings.minInsyncReplicas);
-  }
-
-  #settings(image: MetadataImage, topicName: string): TopicSettings {
-    return this.#settingsOf(image, topicName);
   }
 
   async #guarded(event: string, topicId: TopicId, job: () => Promise<void>): Promise<void> {

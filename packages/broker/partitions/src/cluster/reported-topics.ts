@@ -23,14 +23,9 @@ interface Entry extends LogName {
 }
 
 /** The logs to report, by topic, without empty ones and former replicas. If too many remain, it keeps the damaged ones and the largest. */
-export async function reportedTopics({
-  nodeId,
-  metadata,
-  logManager,
-  clock,
-  timers,
-}: Options): Promise<ReportedTopic[]> {
-  await backgroundStep({ clock, timers });
+export async function reportedTopics(options: Options): Promise<ReportedTopic[]> {
+  const { nodeId, metadata, logManager } = options;
+  await backgroundStep(options);
   const image = metadata.image();
   let entries: Entry[] = [];
   let count = 0;
@@ -41,7 +36,7 @@ export async function reportedTopics({
     count += 1;
     if (count % logsReportedPerTurnMax !== 0) continue;
     entries = mostImportant(entries);
-    await backgroundStep({ clock, timers });
+    await backgroundStep(options);
   }
   return byTopic(mostImportant(entries));
 }

@@ -2,6 +2,7 @@ import {
   assert,
   type BrokerId,
   type BufferRef,
+  concatBytes,
   describeError,
   ErrorCode,
   type LeaderEpoch,
@@ -164,7 +165,7 @@ export class FollowedReplica {
     const isPiece = remainingBytes > 0 || this.#pieces.length > 0;
     if (isPiece) this.#pieces.push(...batches.map((piece) => new Uint8Array(piece)));
     if (remainingBytes > 0) return;
-    const whole = isPiece ? [joined(this.#pieces)] : batches;
+    const whole = isPiece ? [concatBytes(this.#pieces)] : batches;
     this.#pieces = [];
     const problem = this.#append(whole, message, isPiece ? undefined : bufferRef);
     if (problem === undefined) return;
@@ -353,14 +354,4 @@ const unreadyCodes: readonly ErrorCode[] = [
 /** The size of all these batches. */
 export function bytesOf(batches: readonly Uint8Array[]): number {
   return batches.reduce((sum, { length }) => sum + length, 0);
-}
-
-function joined(pieces: readonly Uint8Array[]): Uint8Array {
-  const whole = new Uint8Array(bytesOf(pieces));
-  let at = 0;
-  for (const piece of pieces) {
-    whole.set(piece, at);
-    at += piece.length;
-  }
-  return whole;
 }

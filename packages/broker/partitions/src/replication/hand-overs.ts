@@ -6,7 +6,7 @@
  * 2. It waits until each member of the ISR has the earlier ones.
  * 3. It lets the metadata elect: by a proposal with `isHandedOver`, or by the announcement of its shutdown.
  */
-import { type BrokerId, type Logger, type Repeater, repeat, untilWoken, wait } from '@ottla/base';
+import { type BrokerId, type Repeater, repeat, untilWoken, wait } from '@ottla/base';
 import {
   awaitsHandOver,
   awaitsMoveEnd,
@@ -17,15 +17,10 @@ import {
 } from '@ottla/metadata-core';
 import { handOverCheckMs, stopAwaitsAllMsMax, stopAwaitsAnyMsMax, unreplicatedShownMax } from '../limits.ts';
 import type { Partition } from '../partition/partition.ts';
-import type { PartitionTable } from '../partition/partition-table.ts';
-import type { ReplicationTimers } from './replication-types.ts';
+import type { ReplicationParts } from './replication-types.ts';
 
-interface HandOversOptions {
+interface HandOversOptions extends ReplicationParts<'partitions' | 'timers' | 'nowMs' | 'logger'> {
   readonly metadata: Pick<MetadataAccess, 'image'>;
-  readonly partitions: PartitionTable;
-  readonly timers: ReplicationTimers;
-  readonly nowMs: () => number;
-  readonly logger: Logger;
   /** Calls `proposalFor` and submits its result, unless a proposal of the partition is open. */
   readonly check: (partition: Partition) => void;
 }

@@ -5,28 +5,20 @@ import {
   type Counter,
   describeError,
   ErrorCode,
-  type Logger,
   type Metrics,
   type Repeater,
   repeat,
   wait,
 } from '@ottla/base';
-import { type ChangePartition, hasCapability, isActive, type MetadataAccess } from '@ottla/metadata-core';
+import { type ChangePartition, hasCapability, isActive } from '@ottla/metadata-core';
 import { isrCheckMs, replicaAbsenceMsMax } from '../limits.ts';
 import type { Partition } from '../partition/partition.ts';
-import type { PartitionTable } from '../partition/partition-table.ts';
 import { HandOvers, type IsrProposal } from './hand-overs.ts';
 import type { LongerFollowers } from './longer-followers.ts';
 import { OfflineLeaders } from './offline-leaders.ts';
-import type { ReplicationTimers } from './replication-types.ts';
+import type { ReplicationParts } from './replication-types.ts';
 
-export interface IsrKeeperOptions {
-  readonly nodeId: BrokerId;
-  readonly metadata: MetadataAccess;
-  readonly partitions: PartitionTable;
-  readonly timers: ReplicationTimers;
-  readonly nowMs: () => number;
-  readonly logger: Logger;
+export interface IsrKeeperOptions extends ReplicationParts {
   readonly metrics: Metrics;
   readonly longerFollowers: Pick<LongerFollowers, 'successorOf'>;
   /** `replica.lag.time.max.ms` */

@@ -37,7 +37,7 @@ import {
 } from '../limits.ts';
 import type { Partition } from '../partition/partition.ts';
 import { bytesOf, FollowedReplica, type ReplicaLink } from './followed-replica.ts';
-import type { ReplicationTimers } from './replication-types.ts';
+import type { ReplicationParts } from './replication-types.ts';
 
 /** Where a leader is, and the first message of this broker. */
 export interface LeaderAddress {
@@ -46,19 +46,18 @@ export interface LeaderAddress {
   readonly hello: ReplicationHello;
 }
 
-export interface LeaderStreamOptions extends Pick<ReplicaLink, 'nodeId' | 'setAside'> {
+export interface LeaderStreamOptions
+  extends Pick<ReplicaLink, 'nodeId' | 'setAside'>,
+    ReplicationParts<'timers' | 'nowMs' | 'logger'> {
   readonly to: BrokerId;
   /** The registered address of the leader. Undefined while one of the two brokers is not registered. */
   readonly address: () => LeaderAddress | undefined;
   readonly connect: (address: LeaderAddress) => RpcChannel;
-  readonly timers: ReplicationTimers;
-  readonly nowMs: () => number;
   readonly wallMs: () => number;
   /** A number from 0 to below 1, so that brokers do not reconnect at the same moment. */
   readonly chance: () => number;
   /** Whether the volume of this broker has too little free space for records of clients. */
   readonly lacksSpace: () => boolean;
-  readonly logger: Logger;
 }
 
 export class LeaderStream implements ReplicaLink {

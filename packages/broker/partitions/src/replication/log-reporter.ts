@@ -1,6 +1,5 @@
 /** This broker's part in a "comparison": an election in which the replicas report their logs, and the most complete one leads. */
 import {
-  type BrokerId,
   type LeaderEpoch,
   type Offset,
   type PartitionIndex,
@@ -15,7 +14,6 @@ import {
   comparisonStepsMax,
   currentReport,
   isActive,
-  type MetadataAccess,
   type MetadataDelta,
   type PartitionState,
   partitionOf,
@@ -24,14 +22,9 @@ import {
 } from '@ottla/metadata-core';
 import { isrCheckMs } from '../limits.ts';
 import type { Partition } from '../partition/partition.ts';
-import type { PartitionTable } from '../partition/partition-table.ts';
-import type { ReplicationTimers } from './replication-types.ts';
+import type { ReplicationParts } from './replication-types.ts';
 
-interface LogReporterOptions {
-  readonly nodeId: BrokerId;
-  readonly metadata: MetadataAccess;
-  readonly partitions: PartitionTable;
-  readonly timers: ReplicationTimers;
+interface LogReporterOptions extends ReplicationParts<'nodeId' | 'metadata' | 'partitions' | 'timers'> {
   readonly isRegistered: () => boolean;
 }
 

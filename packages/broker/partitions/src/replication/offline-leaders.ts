@@ -1,13 +1,9 @@
-import { type BrokerEpoch, type BrokerId, describeError, ErrorCode, type Logger } from '@ottla/base';
-import { type ChangePartition, isActive, type MetadataAccess, partitionOf } from '@ottla/metadata-core';
-import type { OfflinePartition, PartitionTable } from '../partition/partition-table.ts';
+import { type BrokerEpoch, describeError, ErrorCode } from '@ottla/base';
+import { type ChangePartition, isActive, partitionOf } from '@ottla/metadata-core';
+import type { OfflinePartition } from '../partition/partition-table.ts';
+import type { ReplicationParts } from './replication-types.ts';
 
-export interface OfflineLeadersOptions {
-  readonly nodeId: BrokerId;
-  readonly metadata: MetadataAccess;
-  readonly partitions: PartitionTable;
-  readonly logger: Logger;
-}
+export type OfflineLeadersOptions = ReplicationParts<'nodeId' | 'metadata' | 'partitions' | 'logger'>;
 
 /**
  * The partitions that this broker leads according to the metadata, but cannot serve because their logs could not be opened. Each is handed

@@ -11,17 +11,13 @@ import type {
 } from '@ottla/rpc';
 import { replicaGatheredBytesMax, replicaPieceBytes, replicaProgressMs, replicaReadsMax } from '../limits.ts';
 import type { Partition } from '../partition/partition.ts';
-import type { PartitionTable } from '../partition/partition-table.ts';
 import type { ReplicaReader, ReplicaTracker } from '../partition/replica-tracker.ts';
 import { GatheredReads } from './gathered-reads.ts';
 import type { ReplicationThrottle } from './replication-throttle.ts';
-import type { FollowerIdentity, ReplicationTimers } from './replication-types.ts';
+import type { FollowerIdentity, ReplicationParts } from './replication-types.ts';
 
 /** The parts of the broker that a feed uses. */
-export interface FeedContext {
-  readonly partitions: PartitionTable;
-  readonly timers: ReplicationTimers;
-  readonly nowMs: () => number;
+export interface FeedContext extends ReplicationParts<'partitions' | 'timers' | 'nowMs'> {
   readonly throttle: ReplicationThrottle;
   /** Whether several partitions may share a message. Earlier versions would keep its memory for each of them. */
   readonly sharesMessages: () => boolean;

@@ -36,7 +36,7 @@ export class ReplicaManager {
       this.#closeIfEmpty(current);
     }
     if (leader === undefined) return;
-    const stream = this.#streamTo(leader);
+    const stream = this.#streams.getOrInsertComputed(leader, () => this.#newStream(leader));
     this.#followed.set(partition, stream);
     stream.follow(partition);
   }
@@ -70,11 +70,9 @@ export class ReplicaManager {
     stream.close();
   }
 
-  #streamTo(leader: BrokerId): LeaderStream {
-    const known = this.#streams.get(leader);
-    if (known !== undefined) return known;
+  #newStream(leader: BrokerId): LeaderStream {
     const { platform, rpc, lacksSpace, nodeId, setAside } = this.#options;
-    const stream = new LeaderStream({
+    return new LeaderStream({
       to: leader,
       nodeId,
       setAside,
@@ -93,8 +91,6 @@ export class ReplicaManager {
       lacksSpace,
       logger: platform.logger.child({ component: 'replication' }),
     });
-    this.#streams.set(leader, stream);
-    return stream;
   }
 
   #addressOf(leader: BrokerId): LeaderAddress | undefined {

@@ -11,9 +11,7 @@
  */
 import {
   alignedTimers,
-  type BrokerId,
   ErrorCode,
-  type Logger,
   messageOf,
   type PartitionIndex,
   type Repeater,
@@ -21,10 +19,9 @@ import {
   type TopicId,
 } from '@ottla/base';
 import type { LogManager, SetAsideLog } from '@ottla/log';
-import { hasCapability, isActive, type MetadataAccess, type PartitionState, partitionOf } from '@ottla/metadata-core';
+import { hasCapability, isActive, type PartitionState, partitionOf } from '@ottla/metadata-core';
 import { isrCheckMs, repairPauseMs, withdrawalsMax } from '../limits.ts';
-import type { PartitionTable } from '../partition/partition-table.ts';
-import type { ReplicationTimers } from './replication-types.ts';
+import type { ReplicationParts } from './replication-types.ts';
 
 /** The parts of the broker that hold its logs. */
 export interface RepairParts {
@@ -39,14 +36,7 @@ export interface RepairParts {
   readonly syncLeader: (replica: Replica, state: PartitionState) => Promise<boolean>;
 }
 
-export interface ReplicaRepairsOptions extends RepairParts {
-  readonly nodeId: BrokerId;
-  readonly metadata: MetadataAccess;
-  readonly partitions: PartitionTable;
-  readonly timers: ReplicationTimers;
-  readonly nowMs: () => number;
-  readonly logger: Logger;
-}
+export type ReplicaRepairsOptions = RepairParts & ReplicationParts;
 
 export interface Replica {
   readonly topicId: TopicId;

@@ -1,6 +1,6 @@
 /** Metrics of replication, read when they are scraped. The leader of a partition reports on all its replicas. */
-import type { BrokerId, Metrics } from '@ottla/base';
-import { countLed, type LedPartitions } from '../partition/led-partitions.ts';
+import { type BrokerId, declareValue, type Metrics } from '@ottla/base';
+import { countLed } from '../partition/led-partitions.ts';
 import type { PartitionTable } from '../partition/partition-table.ts';
 import type { SetAsideRecords } from './set-aside-records.ts';
 
@@ -10,33 +10,28 @@ export function declareReplicationReadings(
   nowMs: () => number,
   setAside: SetAsideRecords,
 ): void {
-  const led = (name: string, help: string, of: keyof LedPartitions): void => {
-    metrics.reading({ name, help }, (report) => report(countLed(partitions)[of]));
-  };
-  led(
+  const single = (name: string, help: string, read: () => number): void => declareValue(metrics, name, help, read);
+  single(
     'ottla_partitions_under_replicated',
     'Partitions led by this node that have at least one replica out of sync.',
-    'underReplicated',
+    () => countLed(partitions).underReplicated,
   );
-  led(
+  single(
     'ottla_partitions_under_min_isr',
     'Partitions led by this node that have fewer in-sync replicas than min.insync.replicas.',
-    'underMinIsr',
+    () => countLed(partitions).underMinIsr,
   );
-  const help =
-    'Replicas on this node that have damaged files and have not started to recover them from another replica.';
-  metrics.reading({ name: 'ottla_partitions_damaged', help }, (report) => {
-    report([...partitions].filter(({ isDamaged }) => isDamaged).length);
-  });
-  const count = (name: string, text: string, read: () => number): void => {
-    metrics.reading({ name, help: text }, (report) => report(read()));
-  };
-  count(
+  single(
+    'ottla_partitions_damaged',
+    'Replicas on this node that have damaged files and have not started to recover them from another replica.',
+    () => [...partitions].filter(({ isDamaged }) => isDamaged).length,
+  );
+  single(
     'ottla_partitions_comparing_logs',
     'Replicas on this node whose partition has no leader until other replicas have reported their logs.',
     () => [...partitions].filter(({ state }) => state.comparison !== undefined).length,
   );
-  count(
+  single(
     'ottla_diverged_ranges',
     'Ranges of committed records that this node has but the partition leader does not. It counts files of set-aside records, and logs that are waiting for disk space to set such records aside.',
     () => setAside.files.filter(({ isCommitted }) => isCommitted).length + setAside.blocked.size,

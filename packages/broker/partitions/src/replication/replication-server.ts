@@ -57,6 +57,10 @@ export class ReplicationServer {
       open.feed.close();
       open = undefined;
     };
+    const end = (): void => {
+      close();
+      stream.end();
+    };
     return {
       message: (request) => {
         if (isRefused) return;
@@ -72,15 +76,9 @@ export class ReplicationServer {
         open.feed.take(request);
       },
       drained: () => open?.feed.drained(),
-      ended: () => {
-        close();
-        stream.end();
-      },
+      ended: end,
       failed: close,
-      closing: () => {
-        close();
-        stream.end();
-      },
+      closing: end,
     };
   }
 

@@ -6,6 +6,8 @@ import {
   type MetadataDelta,
   type MetadataImage,
   type NodeDefaults,
+  type PartitionState,
+  type Reassignment,
   type ReplicationSide,
   throttledRateOf,
   throttledReplicasOf,
@@ -13,7 +15,6 @@ import {
 import { hostShareOf } from '../host-share.ts';
 import { replicaReadBytes, replicaThrottleMsMax, replicaThrottleSampleMs, replicaThrottleSamples } from '../limits.ts';
 import type { Partition } from '../partition/partition.ts';
-import { isMovedTo } from './balancer-moves.ts';
 import { CopiedLeaders } from './copied-leaders.ts';
 import { GrowthCredits, type MovedPartition } from './growth-credits.ts';
 import { MoveThrottle, moveReadBytes } from './move-throttle.ts';
@@ -141,3 +142,12 @@ function isThrottledMove({ state }: ThrottledPartition, limits: readonly Limit[]
 }
 
 const shape = { samples: replicaThrottleSamples, sampleMs: replicaThrottleSampleMs };
+
+/** Whether the balancer copies the partition to this follower. */
+function isMovedTo({ reassignment, isr }: PartitionState, follower: BrokerId): boolean {
+  return isOfBalancer(reassignment) && reassignment.adding.includes(follower) && !isr.includes(follower);
+}
+
+function isOfBalancer(reassignment: Reassignment | undefined): reassignment is Reassignment {
+  return reassignment?.origin !== undefined && reassignment.origin !== 'hand';
+}

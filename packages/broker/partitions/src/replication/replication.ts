@@ -1,8 +1,8 @@
-import type { BrokerId, Counter, Platform, RpcNetwork } from '@ottla/base';
-import type { MetadataAccess, MetadataDelta, NodeDefaults } from '@ottla/metadata-core';
+import type { BrokerId, Counter, Offset, Platform, RpcNetwork } from '@ottla/base';
+import type { MetadataAccess, MetadataDelta, NodeDefaults, SetAsideRange } from '@ottla/metadata-core';
+import type { RemovedRecords } from '@ottla/replication';
 import type { Partition } from '../partition/partition.ts';
 import type { PartitionTable } from '../partition/partition-table.ts';
-import { beyondCutBack } from './cut-back-records.ts';
 import { IsrKeeper } from './isr-keeper.ts';
 import { LogReporter } from './log-reporter.ts';
 import { LongerFollowers } from './longer-followers.ts';
@@ -124,4 +124,23 @@ export class Replication {
     this.#manager.close();
     this.#server?.close();
   }
+}
+
+/**
+ * The part of a follower's removed records that no leader has set aside when a paired site cut its logs back. The nodes of a returning site
+ * start one after the other, and a late one would otherwise store the same records again and report them as a loss.
+ */
+async function beyondCutBack(
+  metadata: Pick<MetadataAccess, 'image' | 'caughtUp'>,
+  { mode, state, topicName, index, highWatermark, log }: Partition,
+  removed: RemovedRecords,
+): Promise<RemovedRecords | undefined> {
+  // After an unclean election, the leader may have had other records at these offsets.
+  if (mode.kind !== 'standby' || log.lastEpoch < (state.uncleanEpoch ?? -1)) return removed;
+  await metadata.caughtUp();
+  const isOwn = ({ topic, partition }: SetAsideRange): boolean => topic === topicName && partition === index;
+  const [stored, ...further] = [...(metadata.image().standby?.setAside.values() ?? [])].filter(isOwn);
+  if (stored === undefined || further.length > 0 || stored.endOffset <= removed.startOffset) return removed;
+  if (stored.endOffset >= removed.endOffset) return undefined;
+  return { ...removed, startOffset: stored.endOffset as Offset, isCommitted: stored.endOffset < highWatermark };
 }

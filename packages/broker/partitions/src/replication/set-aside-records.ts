@@ -7,7 +7,6 @@
 import {
   type FileSystem,
   FileSystemError,
-  type Logger,
   messageOf,
   type PartitionIndex,
   type Repeater,
@@ -20,17 +19,14 @@ import type { LogManager, PartitionLog } from '@ottla/log';
 import type { RemovedRecords } from '@ottla/replication';
 import { setAsideCheckMs, setAsideFilesMax, unconfirmedKeptMs } from '../limits.ts';
 import type { Partition } from '../partition/partition.ts';
-import type { ReplicationTimers } from './replication-types.ts';
+import type { ReplicationParts } from './replication-types.ts';
 import { batchesOfRange, writeWhole } from './set-aside-file.ts';
 
-interface SetAsideOptions {
+interface SetAsideOptions extends ReplicationParts<'timers' | 'nowMs' | 'logger'> {
   readonly files: FileSystem;
   readonly logDirectory: string;
   readonly logManager: Pick<LogManager, 'topicIds'>;
   readonly spareBytes: () => number;
-  readonly timers: ReplicationTimers;
-  readonly nowMs: () => number;
-  readonly logger: Logger;
 }
 
 interface SetAsideFile {

@@ -1,4 +1,4 @@
-import { assert } from '@ottla/base';
+import { assert, countWhile } from '@ottla/base';
 import { pageOffsets } from '../limits.ts';
 
 /** 1 goes to higher offsets, and -1 to lower ones. */
@@ -73,14 +73,8 @@ export class OffsetIndex {
 
   /** The position of the first page that ends above the offset. */
   #positionOf(offset: number): number {
-    let low = 0;
-    let high = this.#pages.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.#pages[middle] as CountedPage).startOffset + pageOffsets <= offset) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    const pages = this.#pages;
+    return countWhile(pages.length, (index) => (pages[index] as CountedPage).startOffset + pageOffsets <= offset);
   }
 }
 

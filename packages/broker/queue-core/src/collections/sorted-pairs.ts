@@ -1,4 +1,4 @@
-import { assert } from '@ottla/base';
+import { assert, countWhile } from '@ottla/base';
 
 export type Pair = readonly [major: number, minor: number];
 
@@ -54,16 +54,4 @@ export class SortedPairs {
 
 function pairAt(chunk: readonly number[], position: number): Pair {
   return [chunk[2 * position] as number, chunk[2 * position + 1] as number];
-}
-
-/** A binary search for the first index that fails the test. */
-function countWhile(length: number, test: (index: number) => boolean): number {
-  let low = 0;
-  let high = length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (test(middle)) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

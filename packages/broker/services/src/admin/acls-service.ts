@@ -1,4 +1,4 @@
-import type { Admission, Ground, Requester } from '@ottla/admission';
+import type { Ground, Requester } from '@ottla/admission';
 import { nameOfValue, type ProtocolOutcome } from '@ottla/base';
 import { type AuditFields, type Caller, clusterResource, type Operation, type Resource } from '@ottla/login';
 import {
@@ -11,17 +11,14 @@ import {
   AclResourceType,
   type DeleteAclsReply,
   findAcls,
-  type MetadataAccess,
   type NamedAcl,
 } from '@ottla/metadata-core';
 import { failure, type Submitted } from '@ottla/partitions';
+import type { ServiceContext } from '../service-context.ts';
 import { submit } from '../submit.ts';
 import { audited } from './audited.ts';
 
-export interface AclsContext {
-  readonly metadata: MetadataAccess;
-  readonly admission: Admission;
-}
+export type AclsContext = ServiceContext<'metadata' | 'admission'>;
 
 /** Lists, creates and deletes ACLs, and explains decisions. */
 export class AclsService {

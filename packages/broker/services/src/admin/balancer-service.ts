@@ -1,15 +1,12 @@
-import type { Admission } from '@ottla/admission';
 import { ErrorCode, succeeded, success } from '@ottla/base';
 import { type Caller, clusterResource } from '@ottla/login';
-import { type BalancerStatus, type MetadataAccess, topicByName } from '@ottla/metadata-core';
+import { type BalancerStatus, topicByName } from '@ottla/metadata-core';
 import { failure, type Submitted } from '@ottla/partitions';
+import type { ServiceContext } from '../service-context.ts';
 import { submit } from '../submit.ts';
 import { audited } from './audited.ts';
 
-export interface BalancerContext {
-  readonly metadata: MetadataAccess;
-  readonly admission: Admission;
-}
+export type BalancerContext = ServiceContext<'metadata' | 'admission'>;
 
 /** The admin requests about the balancer, which moves replicas automatically but leaves manually placed ones alone. */
 export class BalancerService {

@@ -1,5 +1,5 @@
-import { type Admission, authorizedOperations } from '@ottla/admission';
-import { type BrokerId, ErrorCode, type NamedListener, type Randomness } from '@ottla/base';
+import { authorizedOperations } from '@ottla/admission';
+import { type BrokerId, ErrorCode, type NamedListener } from '@ottla/base';
 import { type Caller, clusterResource } from '@ottla/login';
 import {
   type FeatureRange,
@@ -10,14 +10,12 @@ import {
   supportedFeatures,
   topicByName,
 } from '@ottla/metadata-core';
-import { type ClientProtocol, endpointFor, type PartitionTable } from '@ottla/partitions';
+import { type ClientProtocol, endpointFor } from '@ottla/partitions';
+import type { ServiceContext } from '../service-context.ts';
 import type { LogDirectoryDescription } from './topics-types.ts';
 
-export interface ClusterContext {
+export interface ClusterContext extends ServiceContext<'randomness' | 'admission' | 'partitions'> {
   readonly metadata: Pick<MetadataAccess, 'image' | 'quorum'>;
-  readonly randomness: Randomness;
-  readonly admission: Admission;
-  readonly partitions: PartitionTable;
   readonly logDirectory: string;
   readonly freeBytes: () => Promise<number>;
   readonly volumeBytes: () => Promise<number>;

@@ -1,4 +1,3 @@
-import type { Admission } from '@ottla/admission';
 import { type BrokerId, ErrorCode, type ProtocolOutcome, success } from '@ottla/base';
 import { type Caller, clusterResource, type Operation, type Resource } from '@ottla/login';
 import {
@@ -15,13 +14,13 @@ import {
   groupNameProblem,
   hasCapability,
   type NamedResource,
-  type NodeDefaults,
   resourceOfKey,
   topicByName,
   topicConfigDeclarations,
   topicNameProblem,
 } from '@ottla/metadata-core';
 import { failure, type Submitted } from '@ottla/partitions';
+import type { ServiceContext } from '../service-context.ts';
 import { submit } from '../submit.ts';
 import { audited } from './audited.ts';
 import { type MirroredConfigsContext, withMirrorRefusals } from './mirrored-configs.ts';
@@ -32,11 +31,9 @@ import {
   staticConfigs,
 } from './static-configs.ts';
 
-export interface ConfigsContext extends MirroredConfigsContext, StaticConfigsContext {
-  readonly nodeId: BrokerId;
-  readonly admission: Admission;
-  readonly defaults: NodeDefaults;
-}
+export type ConfigsContext = MirroredConfigsContext &
+  StaticConfigsContext &
+  ServiceContext<'nodeId' | 'admission' | 'defaults'>;
 
 /** The configs of one resource, or the error. */
 export interface DescribedResource extends NamedResource {

@@ -1,4 +1,4 @@
-import { type BrokerId, ErrorCode, success } from '@ottla/base';
+import { ErrorCode, success } from '@ottla/base';
 import {
   awaitedReplicas,
   isInternalTopic,
@@ -7,13 +7,11 @@ import {
   type PartitionState,
   type TopicState,
 } from '@ottla/metadata-core';
-import type { PartitionTable } from '@ottla/partitions';
+import type { ServiceContext } from '../service-context.ts';
 import type { PartitionDescription, TopicDescription } from './topics-types.ts';
 
-interface Context {
+interface Context extends ServiceContext<'nodeId' | 'partitions'> {
   readonly image: MetadataImage;
-  readonly nodeId: BrokerId;
-  readonly partitions: PartitionTable;
 }
 
 /** A topic in the form that clients see. */

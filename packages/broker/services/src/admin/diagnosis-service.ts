@@ -1,5 +1,5 @@
-import type { Admission, DiskSpace } from '@ottla/admission';
-import type { Clock, NetworkAddress, Timers } from '@ottla/base';
+import type { DiskSpace } from '@ottla/admission';
+import type { NetworkAddress, Timers } from '@ottla/base';
 import type { LogManager } from '@ottla/log';
 import { type Caller, clusterResource } from '@ottla/login';
 import { type MetadataAccess, whyKafkaIsClosed } from '@ottla/metadata-core';
@@ -10,13 +10,13 @@ import {
   damagedReplicas,
   failure,
   type LedPartitions,
-  type PartitionTable,
   type ReplicaRepairs,
   type SetAsideRecords,
   type Submitted,
 } from '@ottla/partitions';
 import type { HungDisk } from '../disk/disk-watch.ts';
 import { damagedReplicasShownMax, diskExaminationMsMax, unfreedLogsShownMax } from '../limits.ts';
+import type { ServiceContext } from '../service-context.ts';
 import type { ClusterService } from './cluster-service.ts';
 import { flawFindings } from './flaw-findings.ts';
 import { listenerFindings } from './listener-findings.ts';
@@ -24,12 +24,9 @@ import type { MayDescribe, NodeFinding } from './node-finding.ts';
 import { formerReplicaFindings, orphanFindings } from './orphan-findings.ts';
 import { OutdatedClients } from './outdated-clients.ts';
 
-export interface DiagnosisContext {
+export interface DiagnosisContext extends ServiceContext<'admission' | 'partitions' | 'clock'> {
   readonly metadata: Pick<MetadataAccess, 'image' | 'quorum'>;
-  readonly admission: Admission;
-  readonly partitions: PartitionTable;
   readonly diskSpace: Pick<DiskSpace, 'minBytes'>;
-  readonly clock: Clock;
   readonly clockProblem: () => string | undefined;
   readonly timers: Pick<Timers, 'after'>;
   readonly hungDisks: () => readonly HungDisk[];

@@ -1,15 +1,13 @@
-import type { Admission } from '@ottla/admission';
 import { ErrorCode, messageOf } from '@ottla/base';
 import { type Caller, clusterResource } from '@ottla/login';
-import { type MetadataAccess, mirrorCoordinator } from '@ottla/metadata-core';
+import { mirrorCoordinator } from '@ottla/metadata-core';
 import { failure, type Submitted } from '@ottla/partitions';
 import type { ListMirrorsResponse } from '@ottla/rpc';
 import type { MirrorCalls } from '../mirror-calls.ts';
 import type { Mirroring } from '../mirroring.ts';
+import type { ServiceContext } from '../service-context.ts';
 
-interface MirrorsContext {
-  readonly metadata: MetadataAccess;
-  readonly admission: Admission;
+interface MirrorsContext extends ServiceContext<'metadata' | 'admission'> {
   readonly mirroring: () => Promise<Mirroring>;
 }
 

@@ -1,5 +1,5 @@
 /** Remembers the Kafka clients whose protocol is too old. They only see closed connections, and many retry in silence. */
-import { type Clock, printable } from '@ottla/base';
+import { type Clock, printable, setNewest } from '@ottla/base';
 import { outdatedClientMemoryMs, outdatedClientsMax } from '../limits.ts';
 import type { NodeFinding } from './node-finding.ts';
 
@@ -18,9 +18,7 @@ export class OutdatedClients {
   /** `request` is like `Fetch (version 3) of client "telegraf"`. */
   refused(request: string, host: string): void {
     const key = `${printable(request.slice(0, 200))} from ${host}`;
-    this.#refusedAtMs.delete(key);
-    this.#refusedAtMs.set(key, this.#clock.monotonicMs());
-    for (const oldest of [...this.#refusedAtMs.keys()].slice(0, -outdatedClientsMax)) this.#refusedAtMs.delete(oldest);
+    setNewest(this.#refusedAtMs, key, this.#clock.monotonicMs(), outdatedClientsMax);
   }
 
   findings(): NodeFinding[] {

@@ -1,4 +1,3 @@
-import type { Admission } from '@ottla/admission';
 import { type BrokerId, ErrorCode, outcome, type ProtocolOutcome, succeeded } from '@ottla/base';
 import { type Caller, clusterResource } from '@ottla/login';
 import {
@@ -7,7 +6,6 @@ import {
   isActive,
   type LocalQuorum,
   type MemberChange,
-  type MetadataAccess,
   type MetadataImage,
   type QuorumDescription,
   type ReachableLevel,
@@ -15,14 +13,12 @@ import {
   type SnapshotTaken,
 } from '@ottla/metadata-core';
 import { failure, type Submitted } from '@ottla/partitions';
+import type { ServiceContext } from '../service-context.ts';
 import { submit } from '../submit.ts';
 import { audited } from './audited.ts';
 
 /** The collaborators of the service. */
-export interface QuorumContext {
-  readonly metadata: MetadataAccess;
-  readonly admission: Admission;
-}
+export type QuorumContext = ServiceContext<'metadata' | 'admission'>;
 
 /** The quorum and the brokers. */
 export interface ClusterHealth {

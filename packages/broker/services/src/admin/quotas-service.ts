@@ -1,21 +1,12 @@
-import type { Admission } from '@ottla/admission';
 import type { ProtocolOutcome } from '@ottla/base';
 import { type Caller, clusterResource } from '@ottla/login';
-import {
-  type AlterQuotas,
-  type ClientQuota,
-  findQuotas,
-  type MetadataAccess,
-  type QuotaCondition,
-} from '@ottla/metadata-core';
+import { type AlterQuotas, type ClientQuota, findQuotas, type QuotaCondition } from '@ottla/metadata-core';
 import { failure, type Submitted } from '@ottla/partitions';
+import type { ServiceContext } from '../service-context.ts';
 import { submit } from '../submit.ts';
 import { audited } from './audited.ts';
 
-export interface QuotasContext {
-  readonly metadata: MetadataAccess;
-  readonly admission: Admission;
-}
+export type QuotasContext = ServiceContext<'metadata' | 'admission'>;
 
 /** Describes and changes the quotas of users and client ids. */
 export class QuotasService {

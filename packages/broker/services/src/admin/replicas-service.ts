@@ -1,10 +1,8 @@
-import type { Admission } from '@ottla/admission';
 import type { ProtocolOutcome, TimePorts } from '@ottla/base';
 import { type Caller, clusterResource } from '@ottla/login';
 import {
   type ElectLeaders,
   type ElectLeadersReply,
-  type MetadataAccess,
   type MoveAim,
   type ProposedMoves,
   proposeMoves,
@@ -12,14 +10,12 @@ import {
   reassignmentsIn,
 } from '@ottla/metadata-core';
 import { failure, type Submitted } from '@ottla/partitions';
+import type { ServiceContext } from '../service-context.ts';
 import { submit } from '../submit.ts';
 import { audited } from './audited.ts';
 import { completedElections } from './preferred-elections.ts';
 
-export interface ReplicasContext extends TimePorts {
-  readonly metadata: MetadataAccess;
-  readonly admission: Admission;
-}
+export type ReplicasContext = TimePorts & ServiceContext<'metadata' | 'admission'>;
 
 /** The results of a request about partitions, in its order. */
 export type PartitionResults = ElectLeadersReply['partitions'];

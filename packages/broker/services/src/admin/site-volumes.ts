@@ -3,31 +3,21 @@
  * failover saves the records that it rolls back in "set-aside" files. These outlast the pairing, so unpaired brokers report them too.
  */
 import type { DiskSpace } from '@ottla/admission';
-import {
-  type BrokerId,
-  type FileSystem,
-  FileSystemError,
-  type Logger,
-  messageOf,
-  type Timers,
-  wait,
-} from '@ottla/base';
-import { isActive, type MetadataAccess } from '@ottla/metadata-core';
+import { type BrokerId, FileSystemError, messageOf, type Timers, wait } from '@ottla/base';
+import { isActive } from '@ottla/metadata-core';
 import { type DescribeOwnVolumeResponse, type DescribeStandbyResponse, peerStandbyService } from '@ottla/rpc';
 import { diskExaminationMsMax } from '../limits.ts';
 import type { PeerCallServer } from '../peers/peer-call-server.ts';
 import type { PeerCalls } from '../peers/peer-calls.ts';
+import type { ServiceContext } from '../service-context.ts';
 
-export interface SiteVolumesContext {
-  readonly metadata: MetadataAccess;
-  readonly files: FileSystem;
+export interface SiteVolumesContext extends ServiceContext<'metadata' | 'files' | 'logger'> {
   readonly logDirectory: string;
   readonly keptPaths?: () => Promise<readonly string[]>;
   readonly diskSpace: Pick<DiskSpace, 'refusal'>;
   readonly peers: Pick<PeerCalls, 'call'>;
   readonly server: Pick<PeerCallServer, 'handle'>;
   readonly timers: Pick<Timers, 'after'>;
-  readonly logger: Logger;
 }
 
 export class SiteVolumes {

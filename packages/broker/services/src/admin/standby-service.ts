@@ -2,37 +2,18 @@
  * Authorizes the requests about a pair of clusters ("sites"): a primary, and a standby that copies it and can take over. The work is done
  * by the `standby` package, which only a paired node loads.
  */
-import type { Admission } from '@ottla/admission';
-import {
-  type BrokerId,
-  type Clock,
-  ErrorCode,
-  messageOf,
-  type RpcCallInfo,
-  RpcError,
-  type RpcStream,
-} from '@ottla/base';
+import { ErrorCode, messageOf, type RpcCallInfo, RpcError, type RpcStream } from '@ottla/base';
 import { type Caller, type Client, clusterResource } from '@ottla/login';
-import {
-  effectiveConfigOf,
-  emptyImage,
-  type MetadataAccess,
-  type NodeDefaults,
-  topicConfigDeclarations,
-  topicConfigValue,
-} from '@ottla/metadata-core';
-import { failure, type PartitionTable, type PointHolds, type Submitted } from '@ottla/partitions';
+import { effectiveConfigOf, emptyImage, topicConfigDeclarations, topicConfigValue } from '@ottla/metadata-core';
+import { failure, type PointHolds, type Submitted } from '@ottla/partitions';
 import { type ChangeSiteRequest, type DescribeStandbyResponse, type PairSiteRequest, sitesService } from '@ottla/rpc';
 import type { PeerCallServer } from '../peers/peer-call-server.ts';
 import type { PeerCalls } from '../peers/peer-calls.ts';
+import type { ServiceContext } from '../service-context.ts';
 import { SiteVolumes, type SiteVolumesContext } from './site-volumes.ts';
 
 /** The parts of a broker that the `standby` package uses. */
-export interface StandbyParts {
-  readonly clock: Clock;
-  readonly nodeId: BrokerId;
-  readonly metadata: MetadataAccess;
-  readonly partitions: PartitionTable;
+export interface StandbyParts extends ServiceContext<'clock' | 'nodeId' | 'metadata' | 'partitions'> {
   readonly holds: PointHolds;
   readonly volumes: Pick<SiteVolumes, 'setAsideDirectory' | 'fullNodes'>;
   readonly logDirectory: string;
@@ -56,9 +37,10 @@ export interface PairedNode {
   serve(path: string, request: unknown, call: RpcCallInfo, stream: RpcStream<unknown>): Promise<unknown>;
 }
 
-interface StandbyContext extends Omit<StandbyParts, 'sharedSettings' | 'volumes'>, SiteVolumesContext {
-  readonly admission: Admission;
-  readonly defaults: NodeDefaults;
+interface StandbyContext
+  extends Omit<StandbyParts, 'sharedSettings' | 'volumes'>,
+    SiteVolumesContext,
+    ServiceContext<'admission' | 'defaults'> {
   readonly standby?: ((parts: StandbyParts) => Promise<PairedNode>) | undefined;
 }
 

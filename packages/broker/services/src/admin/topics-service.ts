@@ -1,5 +1,5 @@
-import { type Admission, authorizedOperations, nodeCaller } from '@ottla/admission';
-import { type BrokerId, ErrorCode, noTopicId, outcome, type ProtocolOutcome, success, type TopicId } from '@ottla/base';
+import { authorizedOperations, nodeCaller } from '@ottla/admission';
+import { ErrorCode, noTopicId, outcome, type ProtocolOutcome, success, type TopicId } from '@ottla/base';
 import { type Caller, clusterResource, type Operation } from '@ottla/login';
 import {
   brokerConfigValue,
@@ -7,16 +7,16 @@ import {
   clusterConfigDeclarations,
   type DeletedTopic,
   isInternalTopic,
-  type MetadataAccess,
   type NewTopic,
-  type NodeDefaults,
   type PartitionGrowth,
   type ReplicationSource,
   replicationSourceOf,
   type TopicReference,
   topicNameProblem,
+  uncreated,
+  undeleted,
 } from '@ottla/metadata-core';
-import { type PartitionTable, type Readiness, topicDenial, topicNamed, topicOf, unknownTopic } from '@ottla/partitions';
+import { topicDenial, topicNamed, topicOf, unknownTopic } from '@ottla/partitions';
 import { offsetsTopicName } from '../groups/groups-service.ts';
 import {
   adminWaitMsMax,
@@ -24,20 +24,16 @@ import {
   autoCreateWaitMsMax,
   topicsDeletedPerCommandMax,
 } from '../limits.ts';
+import type { ServiceContext } from '../service-context.ts';
 import { submit } from '../submit.ts';
 import { transactionTopicName } from '../transactions/transaction-coordinators.ts';
 import { audited } from './audited.ts';
 import { describeTopic } from './describe-topic.ts';
 import type { OnDemandOutcome, PartitionStorage, TopicDescription } from './topics-types.ts';
 
-export interface TopicsContext {
-  readonly nodeId: BrokerId;
-  readonly metadata: MetadataAccess;
-  readonly partitions: PartitionTable;
-  readonly admission: Admission;
-  readonly readiness: Readiness;
-  readonly defaults: NodeDefaults;
-}
+export type TopicsContext = ServiceContext<
+  'nodeId' | 'metadata' | 'partitions' | 'admission' | 'readiness' | 'defaults'
+>;
 
 /** The result of adding partitions to one topic. */
 export interface GrownTopic {
@@ -344,12 +340,4 @@ function onDemandOutcome(created: CreatedTopic | undefined): OnDemandOutcome {
   if (code === ErrorCode.TOPIC_ALREADY_EXISTS) return { ...success, isNew: false };
   if (code !== ErrorCode.REQUEST_TIMED_OUT) return { ...created.outcome, isNew: code === ErrorCode.NONE };
   return { ...outcome(ErrorCode.LEADER_NOT_AVAILABLE), isNew: created.topicId !== noTopicId };
-}
-
-function uncreated(name: string, why: ProtocolOutcome): CreatedTopic {
-  return { name, outcome: why, topicId: noTopicId, partitions: -1, replicationFactor: -1 };
-}
-
-function undeleted(topic: TopicReference, why: ProtocolOutcome): DeletedTopic {
-  return { name: topic.name, topicId: topic.topicId ?? noTopicId, outcome: why };
 }

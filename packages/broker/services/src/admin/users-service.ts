@@ -1,4 +1,4 @@
-import { type Admission, nodeCaller } from '@ottla/admission';
+import { nodeCaller } from '@ottla/admission';
 import { ErrorCode, outcome, type ProtocolOutcome, printable, succeeded, success } from '@ottla/base';
 import { type Caller, clusterResource, type Passwords, scramMechanisms } from '@ottla/login';
 import {
@@ -6,7 +6,6 @@ import {
   type CredentialChange,
   firstUser,
   itemsPerCommandMax,
-  type MetadataAccess,
   needsFirstUser,
   type ScramCredential,
   type ScramMechanism,
@@ -15,12 +14,10 @@ import {
 } from '@ottla/metadata-core';
 import { failure, type Submitted } from '@ottla/partitions';
 import { passwordCharsMax } from '../limits.ts';
+import type { ServiceContext } from '../service-context.ts';
 import { submit } from '../submit.ts';
 
-export interface UsersContext {
-  readonly metadata: MetadataAccess;
-  readonly admission: Admission;
-}
+export type UsersContext = ServiceContext<'metadata' | 'admission'>;
 
 /** The non-secret fields of each user's credentials, sorted by user name. */
 export type UserCredentials = ReadonlyMap<string, readonly Pick<ScramCredential, 'mechanism' | 'iterations'>[]>;

@@ -5,7 +5,7 @@
  * 1 is 30 days ahead of brokers 2 and 3, it stops deleting by age, logs `clock.expiry_paused`, and `ottla doctor` shows `problem`.
  * This file makes the calls and the reports. `stepClock` decides from the responses whether the clock is trusted.
  */
-import { alignedTimers, type BrokerId, type Platform, type Repeater, repeat } from '@ottla/base';
+import { alignedTimers, type BrokerId, declareValue, type Platform, type Repeater, repeat } from '@ottla/base';
 import { hasCapability, hasOtherHosts, type MetadataAccess, witnessesFor } from '@ottla/metadata-core';
 import { peerClocksService } from '@ottla/rpc';
 import { clockCheckMs, clockComparisonMs, clockUncomparedMsMax, comparedClocksMax } from '../limits.ts';
@@ -46,12 +46,11 @@ export class ClockChecks {
       clock.check();
       return Promise.resolve({ wallMs: clock.machine.wallMs(), hasJumped: clock.state.jump !== undefined });
     });
-    metrics.reading(
-      {
-        name: 'ottla_clock_expiry_paused',
-        help: '1 while time-based expiry is paused on this node because its clock may be wrong. `ottla doctor` gives the reason.',
-      },
-      (report) => report(Number(this.problem !== undefined)),
+    declareValue(
+      metrics,
+      'ottla_clock_expiry_paused',
+      '1 while time-based expiry is paused on this node because its clock may be wrong. `ottla doctor` gives the reason.',
+      () => Number(this.problem !== undefined),
     );
   }
 

@@ -28,6 +28,7 @@ import { failure, isBrokerOwner, type Submitted } from '@ottla/partitions';
 import { usesPrefix } from '../declared-uses.ts';
 import { requestIdUserCharsMax } from '../limits.ts';
 import { schedulesPrefix } from '../schedules/stored-schedule.ts';
+import type { ServiceContext } from '../service-context.ts';
 import {
   type CoordinationCommand,
   electionResource,
@@ -38,10 +39,7 @@ import {
   watchRights,
 } from './coordination-rights.ts';
 
-export interface CoordinationContext {
-  readonly metadata: MetadataAccess;
-  readonly admission: Admission;
-}
+export type CoordinationContext = ServiceContext<'metadata' | 'admission'>;
 
 /** The options of a read. A `stale` one uses this node's metadata as it is, without catching up with the leader first. */
 interface Read {

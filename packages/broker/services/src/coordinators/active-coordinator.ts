@@ -1,4 +1,4 @@
-import { type Clock, type Compression, type Crc32c, ErrorCode, expiryMs, type Logger, type Timers } from '@ottla/base';
+import { ErrorCode, expiryMs } from '@ottla/base';
 import type {
   CoordinatorEffect,
   CoordinatorMachine,
@@ -9,6 +9,7 @@ import type {
 } from '@ottla/coordinators';
 import type { AppendWaiter, Cancel, Deadline, Deadlines, Partition, WriteOutcome } from '@ottla/partitions';
 import { coordinatorCommitMsMax } from '../limits.ts';
+import type { ServiceContext } from '../service-context.ts';
 import { batchesOf } from './record-batches.ts';
 
 /** Receives the result of one request, once. */
@@ -19,13 +20,8 @@ export interface ReplyReceiver<Reply> {
 }
 
 /** The parts of the broker that a coordinator uses. */
-export interface ActiveContext {
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly compression: Compression;
-  readonly crc32c: Crc32c;
+export interface ActiveContext extends ServiceContext<'clock' | 'timers' | 'compression' | 'crc32c' | 'logger'> {
   readonly deadlines: Deadlines;
-  readonly logger: Logger;
 }
 
 /** The coordinator that has sent a message, as the receiver of the message sees it. */

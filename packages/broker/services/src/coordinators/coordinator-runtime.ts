@@ -1,27 +1,26 @@
 import { ErrorCode } from '@ottla/base';
 import type { RequestId, TransactionEnd } from '@ottla/coordinators';
-import type { MetadataAccess } from '@ottla/metadata-core';
 import {
   type Cancel,
   findPartition,
   nothingToCancel,
   type Partition,
-  type PartitionTable,
   topicNamed,
   type WriteOutcome,
 } from '@ottla/partitions';
 import { coordinatorLoadWaitMsMax } from '../limits.ts';
+import type { ServiceContext } from '../service-context.ts';
 import type { ReplyReceiver } from './active-coordinator.ts';
 import { type CoordinatorContext, CoordinatorPartition } from './coordinator-partition.ts';
 import { LoadWaiters } from './load-waiters.ts';
 
 /** The collaborators of a runtime. */
-export interface RuntimeContext<Input, Reply, Message = never> extends CoordinatorContext<Input, Reply, Message> {
+export interface RuntimeContext<Input, Reply, Message = never>
+  extends CoordinatorContext<Input, Reply, Message>,
+    ServiceContext<'metadata' | 'partitions'> {
   /** The internal topic with the state of the coordinators. */
   readonly topic: string;
   readonly nodeId: number;
-  readonly metadata: MetadataAccess;
-  readonly partitions: PartitionTable;
 }
 
 /**

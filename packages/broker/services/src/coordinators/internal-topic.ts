@@ -1,13 +1,7 @@
 import { ErrorCode } from '@ottla/base';
-import {
-  type MetadataAccess,
-  type NodeDefaults,
-  type PartitionState,
-  replicationUpgrade,
-  topicByName,
-} from '@ottla/metadata-core';
-import type { Readiness } from '@ottla/partitions';
+import { type PartitionState, replicationUpgrade, topicByName } from '@ottla/metadata-core';
 import { autoCreateWaitMsMax } from '../limits.ts';
+import type { ServiceContext } from '../service-context.ts';
 import { submit } from '../submit.ts';
 
 /** The size of an internal topic. It applies when the topic is created. */
@@ -17,11 +11,7 @@ export interface InternalTopicSettings {
   readonly replicationFactor: number;
 }
 
-interface InternalTopicContext {
-  readonly metadata: MetadataAccess;
-  readonly readiness: Readiness;
-  readonly defaults: NodeDefaults;
-}
+type InternalTopicContext = ServiceContext<'metadata' | 'readiness' | 'defaults'>;
 
 /**
  * A topic that the broker itself creates when it is first needed. It is compacted. If it was created with one replica, it

@@ -1,5 +1,5 @@
 /** Probes the disk of this node, compares a hung one with the disks of the other brokers, and reports what `stepDiskHealth` decides. */
-import { type BrokerId, type Platform, type Repeater, repeat } from '@ottla/base';
+import { type BrokerId, declareValue, type Platform, type Repeater, repeat } from '@ottla/base';
 import { hasCapability, isActive, type MetadataAccess, witnessesFor } from '@ottla/metadata-core';
 import { peerDisksService } from '@ottla/rpc';
 import { diskHangTimeoutMsMin, diskProbeMsMax, diskProbesPerTimeoutMin, hungDiskShownMs } from '../limits.ts';
@@ -54,12 +54,11 @@ export class DiskWatch {
       else this.#reports.set(nodeId, { nodeId, problem, atMs: clock.monotonicMs() });
       return Promise.resolve({ waitMs: Math.round(this.#health.peak.waitMs) });
     });
-    metrics.reading(
-      {
-        name: 'ottla_disk_hung',
-        help: '1 once a disk probe has been waiting for disk.hang.timeout.ms. It returns to 0 when the disk works again.',
-      },
-      (report) => report(Number(this.problem !== undefined)),
+    declareValue(
+      metrics,
+      'ottla_disk_hung',
+      '1 once a disk probe has been waiting for disk.hang.timeout.ms. It returns to 0 when the disk works again.',
+      () => Number(this.problem !== undefined),
     );
   }
 

@@ -1,19 +1,16 @@
 /** Reads one partition of a fetch. */
 
-import type { Admission } from '@ottla/admission';
 import { CodecId, ErrorCode, releaseAll } from '@ottla/base';
 import type { AbortedTransaction, ReadBatches, ReadOutcome } from '@ottla/log';
 import type { Caller } from '@ottla/login';
-import { findPermitted, type Partition, type PartitionTable } from '@ottla/partitions';
+import { findPermitted, type Partition } from '@ottla/partitions';
+import type { ServiceContext } from '../service-context.ts';
 import type { ReadRoom } from './fetch-memory.ts';
 import { failedFetch, foundFetch, type Reading, type ReplicaSelection, readingAt, unreadAt } from './fetch-results.ts';
 import type { FetchedAbort, FetchPartition, FetchRequest, FetchResult } from './fetch-types.ts';
 
 /** The parts of the broker that a read uses. */
-export interface ReadContext extends ReplicaSelection {
-  readonly partitions: PartitionTable;
-  readonly admission: Admission;
-}
+export type ReadContext = ReplicaSelection & ServiceContext<'partitions' | 'admission'>;
 
 /** Checks the caller's permission, and reads the partition. The result is a promise only if the read must wait. */
 export function readPartition(

@@ -1,10 +1,15 @@
-import type { Admission } from '@ottla/admission';
 import { ErrorCode, noTopicId, type TopicId } from '@ottla/base';
-import type { CommitOffsetsInput, FetchedOffset, OffsetToCommit, RequestId } from '@ottla/coordinators';
-import { partitionOfGroup } from '@ottla/coordinators';
+import {
+  type CommitOffsetsInput,
+  type FetchedOffset,
+  type OffsetToCommit,
+  partitionOfGroup,
+  type RequestId,
+} from '@ottla/coordinators';
 import type { Caller, Operation } from '@ottla/login';
-import type { MetadataAccess, TopicReference } from '@ottla/metadata-core';
+import type { TopicReference } from '@ottla/metadata-core';
 import { type Cancel, failure, nothingToCancel, type Submitted, topicOf, unknownTopic } from '@ottla/partitions';
+import type { ServiceContext } from '../service-context.ts';
 import type { GroupsService } from './groups-service.ts';
 import type {
   CommitRequest,
@@ -14,9 +19,7 @@ import type {
   OffsetResult,
 } from './groups-types.ts';
 
-export interface GroupOffsetsContext {
-  readonly metadata: MetadataAccess;
-  readonly admission: Admission;
+export interface GroupOffsetsContext extends ServiceContext<'metadata' | 'admission'> {
   readonly groups: GroupsService;
 }
 

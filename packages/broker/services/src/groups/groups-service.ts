@@ -1,10 +1,9 @@
-import { type Admission, authorizedOperations, nodeCaller } from '@ottla/admission';
+import { authorizedOperations, nodeCaller } from '@ottla/admission';
 import {
   type BrokerId,
   describeError,
   ErrorCode,
   noTopicId,
-  type Randomness,
   randomUuid,
   ThrottledLog,
   type TopicId,
@@ -36,18 +35,9 @@ import {
   type LimitUsage,
   type MetadataAccess,
   type MetadataDelta,
-  type NodeDefaults,
   replacementOf,
 } from '@ottla/metadata-core';
-import {
-  type Cancel,
-  failure,
-  nothingToCancel,
-  type PartitionTable,
-  type Readiness,
-  type Submitted,
-  type WriteOutcome,
-} from '@ottla/partitions';
+import { type Cancel, failure, nothingToCancel, type Submitted, type WriteOutcome } from '@ottla/partitions';
 import type { ReplyReceiver } from '../coordinators/active-coordinator.ts';
 import type { CoordinatorContext } from '../coordinators/coordinator-partition.ts';
 import { CoordinatorRuntime } from '../coordinators/coordinator-runtime.ts';
@@ -55,21 +45,17 @@ import type { HostedCoordinator } from '../coordinators/hosted-coordinator.ts';
 import { InternalTopic, type InternalTopicSettings } from '../coordinators/internal-topic.ts';
 import { LoadQueue } from '../coordinators/load-queue.ts';
 import { groupHeapShare } from '../limits.ts';
+import type { ServiceContext } from '../service-context.ts';
 import type { GroupCoordinatorNode, GroupQuestion, GroupRequest, GroupRequestKind } from './groups-types.ts';
 import { ownedGroups } from './owned-groups.ts';
 import { deleteQueueConfigs, hasQueueConfigs } from './queue-configs.ts';
 import { shareRulesOf } from './share-rules.ts';
 
-export interface GroupsContext extends Omit<CoordinatorContext<GroupInput, GroupReply>, 'create' | 'loads'> {
-  readonly nodeId: BrokerId;
-  readonly metadata: MetadataAccess;
-  readonly partitions: PartitionTable;
-  readonly admission: Admission;
-  readonly readiness: Readiness;
-  readonly randomness: Randomness;
+export interface GroupsContext
+  extends Omit<CoordinatorContext<GroupInput, GroupReply>, 'create' | 'loads'>,
+    ServiceContext<'nodeId' | 'metadata' | 'partitions' | 'admission' | 'readiness' | 'randomness' | 'defaults'> {
   readonly groupSettings: GroupSettings;
   readonly offsetsTopic: InternalTopicSettings;
-  readonly defaults: NodeDefaults;
   /** The limit of the heap. Default: none. */
   readonly heapBytesMax?: number | undefined;
 }

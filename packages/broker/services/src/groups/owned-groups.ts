@@ -9,9 +9,10 @@ const groupsByKeys = new WeakMap<object, ReadonlySet<string>>();
 
 export function ownedGroups(image: MetadataImage): ReadonlySet<string> {
   const { keys } = image.coordination;
-  const groups = groupsByKeys.get(keys) ?? new Set([...declaredGroups(image), ...groupsOfStoredSinks(image)]);
-  groupsByKeys.set(keys, groups);
-  return groups;
+  return groupsByKeys.getOrInsertComputed(
+    keys,
+    () => new Set([...declaredGroups(image), ...groupsOfStoredSinks(image)]),
+  );
 }
 
 /** The groups of sink connectors, from their stored configs. A sink that has never run has not declared its topics and group. */

@@ -1,17 +1,15 @@
 /** Handles the optional "terms" of a conditional append (one that expects a key's last position): its transaction and its deduplication. */
-import type { Admission } from '@ottla/admission';
 import { ErrorCode, outcome, type ProtocolOutcome, type ThrottledLog } from '@ottla/base';
 import type { Caller } from '@ottla/login';
-import { levelProblem, type MetadataAccess } from '@ottla/metadata-core';
+import { levelProblem } from '@ottla/metadata-core';
 import type { Partition } from '@ottla/partitions';
 import { gateMessages } from '../produce/produce-service.ts';
+import type { ServiceContext } from '../service-context.ts';
 import { transactionRefusal } from '../transactions/transactions-service.ts';
 import type { WriteGate, WritePass } from '../transactions/write-gate.ts';
 import { type AppendTransaction, type KeyAppend, type KeyAppendResult, KeyRefusal, keyFailure } from './keys-types.ts';
 
-export interface TermsContext {
-  readonly metadata: MetadataAccess;
-  readonly admission: Admission;
+export interface TermsContext extends ServiceContext<'metadata' | 'admission'> {
   readonly gate: Pick<WriteGate, 'enter'>;
 }
 

@@ -4,9 +4,9 @@
  */
 
 import { nodeCaller as caller } from '@ottla/admission';
-import { type BrokerId, type Clock, ErrorCode, type Logger, type Metrics, messageOf, type Timers } from '@ottla/base';
+import { type BrokerId, declareValue, ErrorCode, type Metrics, messageOf, waitAtMost } from '@ottla/base';
 import type { ListedGroup } from '@ottla/coordinators';
-import { type MetadataAccess, topicByName } from '@ottla/metadata-core';
+import { topicByName } from '@ottla/metadata-core';
 import { topicNamed } from '@ottla/partitions';
 import { type LagPosition, type MeasuredLag, peerGroupsService } from '@ottla/rpc';
 import type { GroupOffsetsService } from '../groups/group-offsets-service.ts';
@@ -17,14 +17,10 @@ import type { OffsetsService } from '../offsets/offsets-service.ts';
 import type { ListOffsetResult } from '../offsets/offsets-types.ts';
 import type { PeerCallServer } from '../peers/peer-call-server.ts';
 import type { PeerCalls } from '../peers/peer-calls.ts';
+import type { ServiceContext } from '../service-context.ts';
 
 /** The collaborators. */
-export interface GroupLagContext {
-  readonly nodeId: BrokerId;
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly logger: Logger;
-  readonly metadata: MetadataAccess;
+export interface GroupLagContext extends ServiceContext<'nodeId' | 'clock' | 'timers' | 'logger' | 'metadata'> {
   readonly services: {
     readonly groups: GroupsService;
     readonly groupOffsets: GroupOffsetsService;
@@ -80,12 +76,11 @@ export class GroupLagMetrics {
           report(nextMs < 0 ? 0 : Math.max(0, nowMs - nextMs) / 1000, groupId, topic, String(partition));
       },
     );
-    metrics.reading(
-      {
-        name: 'ottla_groups_unmeasured',
-        help: 'Consumer groups whose lag is not measured, because there are too many.',
-      },
-      (report) => report(this.#unmeasuredGroups),
+    declareValue(
+      metrics,
+      'ottla_groups_unmeasured',
+      'Consumer groups whose lag is not measured, because there are too many.',
+      () => this.#unmeasuredGroups,
     );
   }
 
@@ -102,14 +97,7 @@ export class GroupLagMetrics {
       .finally(() => {
         this.#measuring = undefined;
       });
-    const measuring = this.#measuring;
-    return new Promise((resolve) => {
-      const timer = this.#context.timers.after(groupLagWaitMs, resolve);
-      void measuring.then(() => {
-        timer.cancel();
-        resolve();
-      });
-    });
+    return waitAtMost(this.#context.timers, groupLagWaitMs, this.#measuring);
   }
 
   /** The lags by offsets alone. No record is read, so a group that nobody uses costs no access to a disk. Never rejects. */

@@ -1,18 +1,15 @@
 /** Keeps this node's statistics of the last hour in memory: writes and jobs of the partitions that it leads, and the lag of its groups. */
-import type { Admission } from '@ottla/admission';
-import { type Clock, type Repeater, repeat, type Timers } from '@ottla/base';
+import { type Repeater, repeat } from '@ottla/base';
 import type { Caller } from '@ottla/login';
 import { isInternalTopic, type MetadataAccess } from '@ottla/metadata-core';
 import { failure, type Submitted } from '@ottla/partitions';
 import type { DescribeHistoryRequest, DescribeHistoryResponse, JobHistory } from '@ottla/rpc';
 import { historySamplesMax, historyStepMs, historyTopicsNamedMax } from '../limits.ts';
+import type { ServiceContext } from '../service-context.ts';
 import { RecentValues, type Sample } from './recent-values.ts';
 
-interface HistoryContext {
+interface HistoryContext extends ServiceContext<'admission' | 'clock' | 'timers'> {
   readonly metadata: Pick<MetadataAccess, 'image'>;
-  readonly admission: Admission;
-  readonly clock: Clock;
-  readonly timers: Timers;
 }
 
 interface Reader {

@@ -1,7 +1,7 @@
 /** Metrics whose values are read only when they are scraped: sizes of logs, memory, connections, and waiting requests. */
 
 import type { Admission, DiskSpace } from '@ottla/admission';
-import type { Metrics } from '@ottla/base';
+import { declareValue, type Metrics } from '@ottla/base';
 import type { LogManager } from '@ottla/log';
 import type { PartitionTable, Purgatory } from '@ottla/partitions';
 
@@ -23,9 +23,7 @@ export interface Readable {
 }
 
 export function declareReadings(metrics: Metrics, of: Readable): void {
-  const single = (name: string, help: string, read: () => number): void => {
-    metrics.reading({ name, help }, (report) => report(read()));
-  };
+  const single: Single = (name, help, read) => declareValue(metrics, name, help, read);
   single('ottla_log_bytes', 'Total size of all partition logs on this node.', () => of.logManager.sizeBytes);
   single('ottla_log_pending_bytes', 'Appended bytes that are not durable yet.', () => of.logManager.pendingBytes);
   single('ottla_partitions_offline', 'Partitions whose log could not be opened.', () => of.logManager.offline.length);
@@ -51,27 +49,21 @@ export function declareReadings(metrics: Metrics, of: Readable): void {
       for (const [door, count] of of.connections) report(count(), door);
     },
   );
-  declareBrokers(metrics, single, of);
+  declareBrokers(single, of);
   declareMemory(single, of.admission);
   declarePartitions(metrics, single, of.partitions);
 }
 
-type Single = (name: string, help: string, read: () => number) => void;
+type Single = (name: string, help: string, read: () => number | undefined) => void;
 
-function declareBrokers(metrics: Metrics, single: Single, { brokers, isReady }: Readable): void {
-  const count = (fenced: boolean): number => {
-    let found = 0;
-    for (const broker of brokers()) if (broker.fenced === fenced) found += 1;
-    return found;
-  };
-  metrics.reading(
-    {
-      name: 'ottla_broker_ready',
-      help: '1 if this broker is registered, not fenced and in contact with the metadata quorum, otherwise 0. Absent if the node is not a broker.',
-    },
-    (report) => {
+function declareBrokers(single: Single, { brokers, isReady }: Readable): void {
+  const count = (fenced: boolean): number => [...brokers()].filter((broker) => broker.fenced === fenced).length;
+  single(
+    'ottla_broker_ready',
+    '1 if this broker is registered, not fenced and in contact with the metadata quorum, otherwise 0. Absent if the node is not a broker.',
+    () => {
       const ready = isReady();
-      if (ready !== undefined) report(ready ? 1 : 0);
+      return ready === undefined ? undefined : Number(ready);
     },
   );
   single('ottla_brokers_active', "Registered brokers that are not fenced, according to this node's metadata.", () =>

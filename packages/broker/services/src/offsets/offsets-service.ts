@@ -1,22 +1,11 @@
-import { type Admission, nodeCaller } from '@ottla/admission';
+import { nodeCaller } from '@ottla/admission';
 import { ErrorCode, FileSystemError, nextTurn, ObjectStoreError, type Offset, WorkerError } from '@ottla/base';
 import type { TimestampedOffset } from '@ottla/log';
 import { type Caller, clusterResource, type Operation } from '@ottla/login';
-import {
-  isInternalTopic,
-  type MetadataAccess,
-  type NodeDefaults,
-  resolveTopicConfig,
-  type TopicReference,
-} from '@ottla/metadata-core';
-import {
-  findPermitted,
-  type IsolationLevel,
-  type Partition,
-  type PartitionTable,
-  type Purgatory,
-} from '@ottla/partitions';
+import { isInternalTopic, resolveTopicConfig } from '@ottla/metadata-core';
+import { findPermitted, type IsolationLevel, type Partition } from '@ottla/partitions';
 import { deletionWaitMs, deletionWaitMsMax, partitionsReadPerTurnMax } from '../limits.ts';
+import type { ServiceContext } from '../service-context.ts';
 import { deletedEverywhere } from './delayed-deletion.ts';
 import type {
   DeletedRecords,
@@ -25,17 +14,14 @@ import type {
   EpochEndResult,
   ListOffsetResult,
   OffsetsPartition,
+  PartitionQuery,
 } from './offsets-types.ts';
 
 /** The collaborators of the service. */
-export interface OffsetsContext {
-  readonly metadata: MetadataAccess;
-  readonly partitions: PartitionTable;
-  readonly admission: Admission;
-  readonly waiting: Purgatory;
+export interface OffsetsContext
+  extends ServiceContext<'metadata' | 'partitions' | 'admission' | 'waiting' | 'defaults'> {
   /** Runs a task after other work had its turn. */
   readonly soon: (task: () => void) => void;
-  readonly defaults: NodeDefaults;
 }
 
 /** Looks up offsets and deletes records. The results have the order of the request. */
@@ -137,19 +123,13 @@ export class OffsetsService {
   #findLedPartition(
     caller: Caller,
     operation: Operation,
-    item: Requested,
+    item: PartitionQuery,
   ): { readonly partition: Partition } | { readonly error: ErrorCode } {
     const found = findPermitted(this.#context, caller, operation, item);
     if (found.partition === undefined) return { error: found.error };
     const error = found.partition.checkEpoch(item.currentLeaderEpoch);
     return error === ErrorCode.NONE ? { partition: found.partition } : { error };
   }
-}
-
-interface Requested {
-  readonly topic: TopicReference;
-  readonly partition: number;
-  readonly currentLeaderEpoch: number;
 }
 
 const noOffset: ListOffsetResult = Object.freeze({

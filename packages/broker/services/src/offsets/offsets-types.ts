@@ -17,12 +17,16 @@ export type OffsetQuestion =
   /** The last offset in tiered storage, and the one after it. Both are -1 if the partition has no tiered records. */
   | { readonly kind: 'lastUploaded' | 'firstNotUploaded' };
 
-/** A question about one partition. */
-export interface OffsetsPartition {
+/** A partition that this broker must lead. */
+export interface PartitionQuery {
   readonly topic: TopicReference;
   readonly partition: number;
   /** -1 skips the check. */
   readonly currentLeaderEpoch: number;
+}
+
+/** A question about one partition. */
+export interface OffsetsPartition extends PartitionQuery {
   readonly at: OffsetQuestion;
 }
 
@@ -35,10 +39,7 @@ export interface ListOffsetResult {
 }
 
 /** The leader epoch whose end offset is requested. */
-export interface EpochEndQuery {
-  readonly topic: TopicReference;
-  readonly partition: number;
-  readonly currentLeaderEpoch: number;
+export interface EpochEndQuery extends PartitionQuery {
   readonly leaderEpoch: number;
 }
 

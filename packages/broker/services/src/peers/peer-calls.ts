@@ -1,30 +1,17 @@
-import {
-  type BrokerId,
-  type Clock,
-  type Logger,
-  messageOf,
-  type RpcChannel,
-  type RpcMethod,
-  type RpcNetwork,
-  ThrottledLog,
-  type Timers,
-} from '@ottla/base';
+import { type BrokerId, messageOf, type RpcChannel, type RpcMethod, type RpcNetwork, ThrottledLog } from '@ottla/base';
 import type { MetadataAccess } from '@ottla/metadata-core';
 import type { Deadline, Deadlines } from '@ottla/partitions';
 import { type CarryResponse, PackWriter, type PeerCall, peerCallsService } from '@ottla/rpc';
 import { peerCallMessageBytesMax, peerCallMsMax, peerCallsMax } from '../limits.ts';
+import type { ServiceContext } from '../service-context.ts';
 import type { PeerCallServer } from './peer-call-server.ts';
 
-export interface PeerCallsContext {
-  readonly nodeId: BrokerId;
+export interface PeerCallsContext extends ServiceContext<'nodeId' | 'clock' | 'timers' | 'logger'> {
   readonly metadata: Pick<MetadataAccess, 'image'>;
   /** Without it, the broker can call only itself. */
   readonly rpc: Pick<RpcNetwork, 'channel'> | undefined;
   readonly server: PeerCallServer;
-  readonly clock: Clock;
-  readonly timers: Timers;
   readonly deadlines: Deadlines;
-  readonly logger: Logger;
 }
 
 interface PendingCall extends Deadline {

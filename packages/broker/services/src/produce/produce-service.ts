@@ -1,15 +1,12 @@
-import type { Admission } from '@ottla/admission';
-import { type Clock, describeError, ErrorCode, type Logger, messageOf, type Timers } from '@ottla/base';
+import { describeError, ErrorCode, messageOf, type Timers } from '@ottla/base';
 import type { Caller } from '@ottla/login';
-import { isInternalTopic, type MetadataAccess } from '@ottla/metadata-core';
+import { isInternalTopic } from '@ottla/metadata-core';
 import {
   type Cancel,
   findPermitted,
   nothingToCancel,
   type Partition,
   type PartitionLookup,
-  type PartitionTable,
-  type Purgatory,
   topicDenial,
   topicOf,
 } from '@ottla/partitions';
@@ -25,6 +22,7 @@ import {
 } from '@ottla/record-batch';
 import { produceWaitMsMax } from '../limits.ts';
 import type { RefusalMetrics } from '../measuring/refusal-metrics.ts';
+import type { ServiceContext } from '../service-context.ts';
 import { type RightsLost, StreamRights } from '../stream-rights.ts';
 import { transactionRefusal } from '../transactions/transactions-service.ts';
 import type { WriteGate } from '../transactions/write-gate.ts';
@@ -38,14 +36,11 @@ import { WideRequests } from './wide-requests.ts';
 
 type Respond = (results: readonly ProduceResult[]) => void;
 
-export interface ProduceContext extends OpenerContext, ValidationContext {
-  readonly clock: Clock;
+export interface ProduceContext
+  extends OpenerContext,
+    ValidationContext,
+    ServiceContext<'clock' | 'logger' | 'metadata' | 'partitions' | 'admission' | 'waiting'> {
   readonly timers: Timers;
-  readonly logger: Logger;
-  readonly metadata: MetadataAccess;
-  readonly partitions: PartitionTable;
-  readonly admission: Admission;
-  readonly waiting: Purgatory;
   readonly refusals: RefusalMetrics;
   readonly gate: Pick<WriteGate, 'enter'>;
 }

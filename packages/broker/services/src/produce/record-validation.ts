@@ -2,8 +2,8 @@
  * Validates produced records against the schema registry, for topics that demand it. Each key or value must name a
  * schema of an allowed subject; with `full`, a worker also decodes it. Null keys and values are always valid.
  */
-import { CodecId, ErrorCode, type ProtocolOutcome, type TaskTools, WorkerError, type WorkerPool } from '@ottla/base';
-import { type MetadataAccess, type RegistryState, type StoredSchema, schemasWith, usesOf } from '@ottla/metadata-core';
+import { CodecId, ErrorCode, type ProtocolOutcome, type TaskTools, WorkerError } from '@ottla/base';
+import { type RegistryState, type StoredSchema, schemasWith, usesOf } from '@ottla/metadata-core';
 import type { SchemaRule } from '@ottla/partitions';
 import {
   batchCodec,
@@ -17,15 +17,14 @@ import {
 } from '@ottla/record-batch';
 import { type RecordFault, RegistryError, SchemaResolver, type SchemaWorkers, type ValidateJob } from '@ottla/registry';
 import { mainThreadScanBytesMax, recordFaultsMax, schemasPerBatchMax } from '../limits.ts';
+import type { ServiceContext } from '../service-context.ts';
 
 /** Why a batch is refused. */
 export interface SchemaFault extends ProtocolOutcome {
   readonly recordFaults: readonly RecordFault[];
 }
 
-export interface ValidationContext extends TaskTools {
-  readonly workerPool: WorkerPool;
-  readonly metadata: MetadataAccess;
+export interface ValidationContext extends TaskTools, ServiceContext<'workerPool' | 'metadata'> {
   readonly schemaWorkers?: SchemaWorkers | undefined;
 }
 

@@ -2,18 +2,14 @@
  * Appends a *wide* produce request, one with very many partitions, in slices of a few partitions, so that it delays no small request. Wide
  * requests keep their order. A small request for one of their topics queues behind them, because it may be from the same producer.
  */
-import { backgroundStep, type Clock, type Timers } from '@ottla/base';
-import type { MetadataAccess } from '@ottla/metadata-core';
+import { backgroundStep } from '@ottla/base';
 import { topicOf } from '@ottla/partitions';
 import { batchHeaderBytes } from '@ottla/record-batch';
 import { batchesAppendedPerTurnMax, batchesPerSlice, slicedBytesMax, slicePauseMsMax, sliceRunMs } from '../limits.ts';
+import type { ServiceContext } from '../service-context.ts';
 import type { ProducePartition, ProduceRequest } from './produce-types.ts';
 
-interface WideContext {
-  readonly clock: Clock;
-  readonly timers: Timers;
-  readonly metadata: MetadataAccess;
-}
+type WideContext = ServiceContext<'clock' | 'timers' | 'metadata'>;
 
 interface Waiting {
   readonly request: ProduceRequest;

@@ -1,24 +1,18 @@
-import type { Admission } from '@ottla/admission';
-import { type BrokerId, expiryMs, type Platform, type ThrottledLog } from '@ottla/base';
-import type { MetadataAccess, NodeDefaults } from '@ottla/metadata-core';
-import type { PartitionTable } from '@ottla/partitions';
+import { expiryMs, type Platform, type ThrottledLog } from '@ottla/base';
 import type { Moment } from '@ottla/queue-core';
 import type { GroupsService } from '../groups/groups-service.ts';
 import type { PeerCallServer } from '../peers/peer-call-server.ts';
 import type { PeerCalls } from '../peers/peer-calls.ts';
 import type { ProduceService } from '../produce/produce-service.ts';
+import type { ServiceContext } from '../service-context.ts';
 
 /** The parts of the broker that queues use. */
 export interface QueuesOptions
   extends Pick<
-    Platform,
-    'clock' | 'timers' | 'compression' | 'crc32c' | 'workerPool' | 'logger' | 'randomness' | 'metrics'
-  > {
-  readonly nodeId: BrokerId;
-  readonly metadata: MetadataAccess;
-  readonly defaults: NodeDefaults;
-  readonly partitions: PartitionTable;
-  readonly admission: Admission;
+      Platform,
+      'clock' | 'timers' | 'compression' | 'crc32c' | 'workerPool' | 'logger' | 'randomness' | 'metrics'
+    >,
+    ServiceContext<'nodeId' | 'metadata' | 'defaults' | 'partitions' | 'admission'> {
   readonly groups: GroupsService;
   readonly produce: ProduceService;
   readonly peers: PeerCalls;

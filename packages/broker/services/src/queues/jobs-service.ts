@@ -1,7 +1,7 @@
-import { describeError, ErrorCode, journalTopicOf, nextTurn, outcome, type ProtocolOutcome } from '@ottla/base';
+import { ErrorCode, journalTopicOf, nextTurn } from '@ottla/base';
 import type { Caller } from '@ottla/login';
 import { hasCapability, levelProblem, topicByName } from '@ottla/metadata-core';
-import { findPartition, type Submitted, topicNamed } from '@ottla/partitions';
+import { failure, findPartition, type Submitted, topicNamed } from '@ottla/partitions';
 import { type JobStatus, type ListableState, listedStates, type Queue } from '@ottla/queue-core';
 import {
   type ChangeJobRequest,
@@ -32,7 +32,7 @@ import type { ShareGroupsService } from './share-groups-service.ts';
 
 type JobName = Pick<GetJobRequest, 'offset' | 'customId'>;
 type Access = 'read' | 'change';
-type Refused = Extract<Submitted<never>, { ok: false }>;
+type Refused = Submitted<never>;
 
 /** One call on a loaded queue. It waits for nothing beyond `untilMs`, except for its write. */
 interface JobCall {
@@ -40,30 +40,27 @@ interface JobCall {
   readonly untilMs: number;
 }
 
-const refusedWith = (problem: ProtocolOutcome): Refused => ({ ok: false, outcome: problem });
-const refused = (code: ErrorCode, message: string = describeError(code).sentence): Refused =>
-  refusedWith(outcome(code, message));
-const loading = refused(
+const loading = failure(
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
   'The leader is still reading the jobs of the partition.',
 );
-const noMemory = refused(
+const noMemory = failure(
   ErrorCode.POLICY_VIOLATION,
   'The leader has no memory to read the newest jobs of the partition. Wait until the backlog is shorter, or give the nodes a larger heap.',
 );
-const openTransaction = refused(
+const openTransaction = failure(
   ErrorCode.UNSTABLE_OFFSET_COMMIT,
   'An open transaction holds back the newest jobs of the partition, and one of them may have this id. Try again after its end, or use the id that add has returned.',
 );
-const behindTransaction = refused(
+const behindTransaction = failure(
   ErrorCode.UNSTABLE_OFFSET_COMMIT,
   'The job is behind an open transaction in its partition. Try again after its end; "ottla transaction list --blocking" shows it.',
 );
-const inTransaction = refused(ErrorCode.INVALID_REQUEST, 'The job is in an open transaction; try again after its end.');
+const inTransaction = failure(ErrorCode.INVALID_REQUEST, 'The job is in an open transaction; try again after its end.');
 const listableStates = [...listedStates, 'completed'] as const;
 const finishedStates = ['dead', 'completed'] as const;
 const removableStates = ['ready', 'delayed', 'blocked', 'dead', 'completed'] as const;
-const unconfirmed = refused(
+const unconfirmed = failure(
   ErrorCode.REQUEST_TIMED_OUT,
   'The change was not confirmed, and may be stored or not; look the jobs up.',
 );
@@ -84,7 +81,7 @@ export class JobsService {
   async checkOptions(caller: Caller, { topic }: CheckJobOptionsRequest): Promise<Submitted<CheckJobOptionsResponse>> {
     const { metadata, admission } = this.#host;
     const problem = levelProblem(metadata.image(), 'jobOptions');
-    if (problem !== undefined) return refusedWith(problem);
+    if (problem !== undefined) return failure(problem);
     const support = {
       hasIdPeriods: hasCapability(metadata.image(), 'jobIdPeriods'),
       hasMaxWait: hasCapability(metadata.image(), 'jobMaxWait'),
@@ -94,7 +91,7 @@ export class JobsService {
     // The topic may have been created a moment ago, at another node.
     if (topicByName(metadata.image(), topic) === undefined) await metadata.caughtUp();
     if (topicByName(metadata.image(), topic) === undefined)
-      return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no topic ${topic}.`);
+      return failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no topic ${topic}.`);
     return { ok: true, reply: { ...support, retentionMs: jobRetentionMs(this.#host, topic) ?? -1 } };
   }
 
@@ -117,7 +114,7 @@ export class JobsService {
     const names = lastFinished?.states ?? (request.states.length > 0 ? request.states : [request.state]);
     const states = statesOf(names, allowed);
     if (states === undefined || request.jobsMax < 1)
-      return refused(
+      return failure(
         ErrorCode.INVALID_REQUEST,
         `A listing needs a number of jobs, and one of the states ${allowed.join(', ')}.`,
       );
@@ -150,7 +147,7 @@ export class JobsService {
     const promotes = request.change === JobChange.promote;
     const states = statesOf(request.states, promotes ? ['delayed'] : removableStates);
     if (states === undefined || !(promotes || request.change === JobChange.cancel))
-      return refused(
+      return failure(
         ErrorCode.INVALID_REQUEST,
         `The request must promote the delayed jobs, or cancel those in some of the states ${removableStates.join(', ')}.`,
       );
@@ -177,7 +174,7 @@ export class JobsService {
 
   async change(caller: Caller, request: ChangeJobRequest): Promise<Submitted<ChangeJobResponse>> {
     const action = (['cancel', 'promote', 'freeId'] as const).find((one) => JobChange[one] === request.change);
-    if (action === undefined) return refused(ErrorCode.INVALID_REQUEST, 'The request names no change.');
+    if (action === undefined) return failure(ErrorCode.INVALID_REQUEST, 'The request names no change.');
     const wakes = action === 'promote' && this.#writesJournal(caller, request.queue);
     const call = await this.#open(caller, request.queue, wakes ? 'read' : 'change');
     if ('ok' in call) return call;
@@ -195,7 +192,7 @@ export class JobsService {
     const cancelsActive =
       action === 'cancel' && request.active === true && offset >= 0 && jobs.status(offset).state === 'active';
     const lowLevel = cancelsActive ? levelProblem(this.#host.metadata.image(), 'jobAttempts') : undefined;
-    if (lowLevel !== undefined) return refusedWith(lowLevel);
+    if (lowLevel !== undefined) return failure(lowLevel);
     if (offset < 0 || !jobs[cancelsActive ? 'cancelHeld' : action](offset))
       return confirm(queue, { changed: false, knowsActive });
     this.#audit(caller, `queue.job.${action}`, queue, { offset });
@@ -276,7 +273,7 @@ export class JobsService {
     // The client may have set the config a moment ago, at another node.
     if (queue.rules.resultsMs === 0 && !(await this.#host.metadata.caughtUp())) return loading;
     if (queue.rules.resultsMs > 0) return undefined;
-    return refused(
+    return failure(
       ErrorCode.INVALID_CONFIG,
       `Group ${queue.address.groupId} keeps no results and events. Give the queue keep: { completed: '1h' } or the option keepResults, or set share.results.window.ms of the group.`,
     );
@@ -301,7 +298,7 @@ export class JobsService {
     const problem =
       this.#groups.refusal(caller, groupId, onlyWatches ? 'describe' : 'read', [topic]) ??
       levelProblem(this.#host.metadata.image(), 'jobOptions');
-    return problem && refusedWith(problem);
+    return problem && failure(problem);
   }
 
   /** Checks the caller's permissions and that this node leads the partition, and waits a limited time for the queue to load. */
@@ -311,12 +308,12 @@ export class JobsService {
     const refusal = this.#refusal(caller, groupId, topic, access);
     if (refusal !== undefined) return refusal;
     const otherLife = lifeProblem(host.metadata.image(), topic, name?.lifeId);
-    if (otherLife !== undefined) return refusedWith(otherLife);
+    if (otherLife !== undefined) return failure(otherLife);
     const { partition, error, message } = findPartition(host, topicNamed(topic), index);
-    if (partition === undefined) return refused(error, message);
-    if (!partition.isLeader) return refused(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    if (partition === undefined) return failure(error, message);
+    if (!partition.isLeader) return failure(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     const untilMs = host.clock.monotonicMs() + queueMeasureMsMax;
-    const noQueue = refused(
+    const noQueue = failure(
       ErrorCode.GROUP_ID_NOT_FOUND,
       `There is no share group ${groupId} that reads topic ${topic}.`,
     );
@@ -326,7 +323,7 @@ export class JobsService {
     await queue.waitUntil(() => true, untilMs);
     if (queue.core !== undefined) return { queue, untilMs };
     if (queue.closedWith === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return noQueue;
-    return queue.closedWith === undefined || queue.closedWith === ErrorCode.NONE ? loading : refused(queue.closedWith);
+    return queue.closedWith === undefined || queue.closedWith === ErrorCode.NONE ? loading : failure(queue.closedWith);
   }
 
   /** Waits until the leader has read the job. */
@@ -404,7 +401,7 @@ async function confirm<Reply>(queue: LedQueue, reply: Reply, otherwise: Refused 
 function notReadRefusal({ isCaughtUp, rules }: LedQueue): Refused {
   if (!isCaughtUp) return loading;
   if (rules.readsOptions) return noMemory;
-  return refused(
+  return failure(
     ErrorCode.POLICY_VIOLATION,
     'The group reads a record only when its turn is near; set share.delay.enable=true on it.',
   );

@@ -36,9 +36,7 @@ export function recordProblem(
 const rates = new WeakMap<KeyState, number>();
 
 function rateOf(key: KeyState): number {
-  const rate = rates.get(key) ?? readSchedule(key)?.runsPerSecond ?? 0;
-  rates.set(key, rate);
-  return rate;
+  return rates.getOrInsertComputed(key, () => readSchedule(key)?.runsPerSecond ?? 0);
 }
 
 /** The error if the schedule would exceed a limit of its topic or the cluster. Schedules set at the same moment can evade it. */

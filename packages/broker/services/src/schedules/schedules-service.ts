@@ -1,12 +1,9 @@
-import type { Admission } from '@ottla/admission';
-import { type Clock, ErrorCode, messageOf, outcome, type ProtocolOutcome, partitionOfKey } from '@ottla/base';
+import { ErrorCode, messageOf, outcome, type ProtocolOutcome, partitionOfKey } from '@ottla/base';
 import type { Caller } from '@ottla/login';
 import {
   isInternalTopic,
   keyAt,
   levelProblem,
-  type MetadataAccess,
-  type NodeDefaults,
   standbyRefusal,
   type TopicState,
   topicByName,
@@ -15,6 +12,7 @@ import { failure, type Submitted } from '@ottla/partitions';
 import type { Schedule, ScheduleState } from '@ottla/rpc';
 import { scheduleIntervalMsMin, scheduleRecordBytesMax } from '../limits.ts';
 import { optionProblem } from '../queues/job-headers.ts';
+import type { ServiceContext } from '../service-context.ts';
 import { nextRunMs, runsPerSecondOf } from './planned-times.ts';
 import { limitProblem, recordProblem } from './schedule-problems.ts';
 import {
@@ -27,12 +25,7 @@ import {
   toBase64,
 } from './stored-schedule.ts';
 
-interface SchedulesContext {
-  readonly metadata: MetadataAccess;
-  readonly defaults: NodeDefaults;
-  readonly admission: Admission;
-  readonly clock: Clock;
-}
+type SchedulesContext = ServiceContext<'metadata' | 'defaults' | 'admission' | 'clock'>;
 
 const invalid = (sentence: string): ProtocolOutcome => outcome(ErrorCode.INVALID_REQUEST, sentence);
 const noLeader = outcome(

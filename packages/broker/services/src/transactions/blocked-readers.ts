@@ -1,13 +1,10 @@
-import type { Clock, Metrics } from '@ottla/base';
-import type { Deadlines, Partition, PartitionTable } from '@ottla/partitions';
+import type { Deadlines, Partition } from '@ottla/partitions';
 import type { OpenTransaction } from '@ottla/rpc';
 import { blockedReadersCheckMs } from '../limits.ts';
+import type { ServiceContext } from '../service-context.ts';
 
-interface BlockedReadersContext {
-  readonly partitions: PartitionTable;
-  readonly clock: Clock;
+interface BlockedReadersContext extends ServiceContext<'partitions' | 'clock' | 'metrics'> {
   readonly deadlines: Deadlines;
-  readonly metrics: Metrics;
 }
 
 /** The first unstable offset of a partition, and when it was first seen, on the monotonic clock. */

@@ -2,27 +2,23 @@
 import {
   type BrokerId,
   backoffMs,
-  type Clock,
   chanceOf,
   describeError,
   doubledMs,
   ErrorCode,
-  type Randomness,
   type ThrottledLog,
 } from '@ottla/base';
 import type { TransactionInput, TransactionMarkers, TransactionPartition } from '@ottla/coordinators';
-import { type MetadataAccess, topicByName } from '@ottla/metadata-core';
+import { topicByName } from '@ottla/metadata-core';
 import type { Deadlines } from '@ottla/partitions';
 import { type MarkedPartition, peerTransactionsService } from '@ottla/rpc';
 import type { Sender } from '../coordinators/active-coordinator.ts';
 import { markerRetryMsMax, markerRetryMsMin } from '../limits.ts';
 import type { PeerCalls } from '../peers/peer-calls.ts';
+import type { ServiceContext } from '../service-context.ts';
 
-export interface MarkerSenderContext {
-  readonly metadata: MetadataAccess;
+export interface MarkerSenderContext extends ServiceContext<'metadata' | 'clock' | 'randomness'> {
   readonly peers: PeerCalls;
-  readonly clock: Clock;
-  readonly randomness: Randomness;
   readonly deadlines: Deadlines;
   readonly problems: ThrottledLog;
 }

@@ -1,26 +1,15 @@
 /** Appends the markers that end a transaction to partitions that this broker leads. */
-import { type Clock, type Crc32c, ErrorCode, type ProducerId } from '@ottla/base';
+import { ErrorCode, type ProducerId } from '@ottla/base';
 import type { TransactionEnd } from '@ottla/coordinators';
-import type { MetadataAccess } from '@ottla/metadata-core';
-import {
-  type AppendWaiter,
-  findPartition,
-  type Partition,
-  type PartitionTable,
-  topicNamed,
-  type WriteOutcome,
-} from '@ottla/partitions';
+import { type AppendWaiter, findPartition, type Partition, topicNamed, type WriteOutcome } from '@ottla/partitions';
 import { buildEndTransactionBatch } from '@ottla/record-batch';
 import type { MarkedPartition, WriteMarkersRequest } from '@ottla/rpc';
 import { offsetsTopicName } from '../groups/groups-service.ts';
+import type { ServiceContext } from '../service-context.ts';
 import type { WriteGate } from './write-gate.ts';
 
 /** The collaborators. */
-export interface MarkerWriterContext {
-  readonly metadata: MetadataAccess;
-  readonly partitions: PartitionTable;
-  readonly clock: Clock;
-  readonly crc32c: Crc32c;
+export interface MarkerWriterContext extends ServiceContext<'metadata' | 'partitions' | 'clock' | 'crc32c'> {
   readonly gate: WriteGate;
   /** Appends a marker to `__consumer_offsets` through its coordinator. Undefined if that is not loaded. */
   readonly endOffsets: (partition: number, batch: Uint8Array, end: TransactionEnd) => WriteOutcome | undefined;

@@ -1,17 +1,12 @@
-import type { Admission } from '@ottla/admission';
-import { type BrokerId, ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
+import { ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
 import type { ProducerDescription } from '@ottla/log';
 import { type Caller, clusterResource } from '@ottla/login';
-import { type MetadataAccess, standbyRefusal, type TopicReference } from '@ottla/metadata-core';
-import { findPermitted, type PartitionTable } from '@ottla/partitions';
+import { standbyRefusal, type TopicReference } from '@ottla/metadata-core';
+import { findPermitted } from '@ottla/partitions';
 import { producerIdWaitersMax } from '../limits.ts';
+import type { ServiceContext } from '../service-context.ts';
 
-export interface ProducersContext {
-  readonly nodeId: BrokerId;
-  readonly metadata: MetadataAccess;
-  readonly partitions: PartitionTable;
-  readonly admission: Admission;
-}
+export type ProducersContext = ServiceContext<'nodeId' | 'metadata' | 'partitions' | 'admission'>;
 
 /** The new id and epoch of a producer; -1 if the request failed. */
 export interface ProducerIdentity {
@@ -114,6 +109,6 @@ export class ProducersService {
 }
 
 /** The result for a producer that gets no id. */
-function refused(why: ProtocolOutcome): ProducerIdentity {
+export function refused(why: ProtocolOutcome): ProducerIdentity {
   return { outcome: why, producerId: -1, producerEpoch: -1 };
 }

@@ -1,12 +1,4 @@
-import {
-  type BrokerId,
-  ErrorCode,
-  type Logger,
-  type Randomness,
-  type ResolvedSettings,
-  ThrottledLog,
-  type TopicId,
-} from '@ottla/base';
+import { ErrorCode, type ResolvedSettings, ThrottledLog, type TopicId } from '@ottla/base';
 import {
   newTransactionalIdsShare,
   partitionOfGroup,
@@ -20,8 +12,8 @@ import {
   type TransactionReplies,
   type TransactionReply,
 } from '@ottla/coordinators';
-import { type LimitUsage, type MetadataAccess, type NodeDefaults, topicByName } from '@ottla/metadata-core';
-import { failure, type PartitionTable, type Readiness, type Submitted } from '@ottla/partitions';
+import { type LimitUsage, topicByName } from '@ottla/metadata-core';
+import { failure, type Submitted } from '@ottla/partitions';
 import { type EnlistPartitionsRequest, type EnlistPartitionsResponse, peerTransactionsService } from '@ottla/rpc';
 import type { ActiveContext } from '../coordinators/active-coordinator.ts';
 import { CoordinatorRuntime } from '../coordinators/coordinator-runtime.ts';
@@ -29,6 +21,7 @@ import { InternalTopic } from '../coordinators/internal-topic.ts';
 import { LoadQueue } from '../coordinators/load-queue.ts';
 import { transactionHeapShare } from '../limits.ts';
 import type { PeerCalls } from '../peers/peer-calls.ts';
+import type { ServiceContext } from '../service-context.ts';
 import { sendMarkers } from './marker-sender.ts';
 import type { ProducersService } from './producers-service.ts';
 import { transactionSettings, transactionTopicSettings } from './transaction-settings.ts';
@@ -36,15 +29,10 @@ import { transactionSettings, transactionTopicSettings } from './transaction-set
 /** The topic with the state of the transactional ids. */
 export const transactionTopicName = '__transaction_state';
 
-export interface TransactionCoordinatorsContext extends ActiveContext {
-  readonly nodeId: BrokerId;
-  readonly metadata: MetadataAccess;
-  readonly partitions: PartitionTable;
-  readonly readiness: Readiness;
-  readonly defaults: NodeDefaults;
+export interface TransactionCoordinatorsContext
+  extends ActiveContext,
+    ServiceContext<'nodeId' | 'metadata' | 'partitions' | 'readiness' | 'defaults' | 'logger' | 'randomness'> {
   readonly settings: ResolvedSettings;
-  readonly logger: Logger;
-  readonly randomness: Randomness;
   readonly peers: PeerCalls;
   readonly producers: Pick<ProducersService, 'takeId'>;
   /** The limit of the heap. Default: none. */

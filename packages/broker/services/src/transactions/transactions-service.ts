@@ -1,4 +1,4 @@
-import { type Admission, nodeCaller } from '@ottla/admission';
+import { nodeCaller } from '@ottla/admission';
 import { describeError, ErrorCode, outcome, type ProtocolOutcome, success } from '@ottla/base';
 import {
   type EndInput,
@@ -11,19 +11,17 @@ import {
   transactionalIdCharsMax,
 } from '@ottla/coordinators';
 import type { Caller, Operation } from '@ottla/login';
-import { isInternalTopic, levelProblem, type MetadataAccess, topicByName } from '@ottla/metadata-core';
-import { failure, findPartition, type PartitionTable, type Submitted, topicNamed } from '@ottla/partitions';
+import { isInternalTopic, levelProblem, topicByName } from '@ottla/metadata-core';
+import { failure, findPartition, type Submitted, topicNamed } from '@ottla/partitions';
 import type { GroupOffsetsService } from '../groups/group-offsets-service.ts';
 import { type GroupsService, offsetsTopicName } from '../groups/groups-service.ts';
 import type { CommitRequest, GroupCoordinatorNode } from '../groups/groups-types.ts';
-import type { ProducerIdentity, ProducersService } from './producers-service.ts';
+import type { ServiceContext } from '../service-context.ts';
+import { type ProducerIdentity, type ProducersService, refused } from './producers-service.ts';
 import { noMemoryMessage, type TransactionCoordinators } from './transaction-coordinators.ts';
 import type { TransactionWriter, WriteGate } from './write-gate.ts';
 
-export interface TransactionsServiceContext {
-  readonly metadata: MetadataAccess;
-  readonly partitions: PartitionTable;
-  readonly admission: Admission;
+export interface TransactionsServiceContext extends ServiceContext<'metadata' | 'partitions' | 'admission'> {
   readonly producers: ProducersService;
   readonly groups: GroupsService;
   readonly groupOffsets: GroupOffsetsService;
@@ -168,8 +166,4 @@ function identityOf(result: Submitted<IdentityReply>): ProducerIdentity {
   const { error, producerId, producerEpoch } = result.reply;
   if (error === ErrorCode.NONE) return { outcome: success, producerId, producerEpoch };
   return refused(error === ErrorCode.POLICY_VIOLATION ? outcome(error, noMemoryMessage) : outcome(error));
-}
-
-function refused(why: ProtocolOutcome): ProducerIdentity {
-  return { outcome: why, producerId: -1, producerEpoch: -1 };
 }

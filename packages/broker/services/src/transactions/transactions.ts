@@ -1,5 +1,4 @@
-import type { Admission } from '@ottla/admission';
-import type { Metrics, RpcNetwork, TopicId } from '@ottla/base';
+import type { RpcNetwork, TopicId } from '@ottla/base';
 import type { LimitUsage } from '@ottla/metadata-core';
 import { Deadlines } from '@ottla/partitions';
 import { peerTransactionsService } from '@ottla/rpc';
@@ -8,6 +7,7 @@ import type { GroupOffsetsService } from '../groups/group-offsets-service.ts';
 import type { GroupsService } from '../groups/groups-service.ts';
 import { PeerCallServer } from '../peers/peer-call-server.ts';
 import { PeerCalls } from '../peers/peer-calls.ts';
+import type { ServiceContext } from '../service-context.ts';
 import { BlockedReaders } from './blocked-readers.ts';
 import { type MarkerWriterContext, writeMarkers } from './marker-writer.ts';
 import type { ProducersService } from './producers-service.ts';
@@ -17,12 +17,12 @@ import { TransactionsService } from './transactions-service.ts';
 import { WriteGate } from './write-gate.ts';
 
 /** The parts of the broker that transactions use. */
-export interface TransactionsContext extends Omit<TransactionCoordinatorsContext, 'peers' | 'deadlines'> {
+export interface TransactionsContext
+  extends Omit<TransactionCoordinatorsContext, 'peers' | 'deadlines'>,
+    ServiceContext<'metrics' | 'admission'> {
   readonly rpc?: Pick<RpcNetwork, 'channel'> | undefined;
   /** Undefined if the broker has no peer port. */
   readonly peerCallServer?: PeerCallServer | undefined;
-  readonly metrics: Metrics;
-  readonly admission: Admission;
   readonly producers: ProducersService;
   readonly groups: GroupsService;
   readonly groupOffsets: GroupOffsetsService;

@@ -12,8 +12,10 @@ import {
   type FileSystem,
   FileSystemError,
   fileSystemError,
+  forEachParallel,
   systemCodeOf,
 } from '@ottla/base';
+import { removalsAtOnceMax } from '../limits.ts';
 import { lockDirectory } from './directory-lock.ts';
 import { fileScheduler } from './file-scheduler.ts';
 import { GatheredWrites } from './gathered-writes.ts';
@@ -21,7 +23,6 @@ import { makeWithParents } from './make-directory.ts';
 import { NodeFileHandle } from './node-file-handle.ts';
 import { whyNoPages } from './node-file-pages.ts';
 import { openFilesLimit } from './open-files-limit.ts';
-import { removeTree } from './remove-tree.ts';
 import { syncPath } from './sync-path.ts';
 import { nodeSystemCalls, type SystemCalls } from './system-calls.ts';
 import { type VolumeSpace, volumeSpace } from './volume-space.ts';
@@ -199,4 +200,27 @@ function scheduled<Result>(work: () => Promise<Result>): Promise<Result> {
 function isDirectory(parent: string, entry: fs.Dirent): boolean {
   if (!entry.isSymbolicLink()) return entry.isDirectory();
   return fs.statSync(`${parent}/${entry.name}`, { throwIfNoEntry: false })?.isDirectory() ?? false;
+}
+
+/**
+ * Removes a directory call by call. Node's recursive `rm` puts the calls for all entries into the thread pool at once.
+ * Links are removed, and never followed. A missing path is no error.
+ */
+async function removeTree(path: string): Promise<void> {
+  try {
+    const found = await fileScheduler.run('names', () => fsPromises.lstat(path));
+    if (found.isDirectory()) await removeEntries(path, removalsAtOnceMax);
+  } catch {
+    // Node's function handles entries that vanish and the read-only files of Windows, and reports every other error.
+  }
+  await fileScheduler.run('names', () => fsPromises.rm(path, { recursive: true, force: true }));
+}
+
+async function removeEntries(directory: string, parallel: number): Promise<void> {
+  const entries = await fileScheduler.run('names', () => fsPromises.readdir(directory, { withFileTypes: true }));
+  await forEachParallel(entries, parallel, async (entry) => {
+    const path = `${directory}/${entry.name}`;
+    if (entry.isDirectory()) await removeEntries(path, 1);
+    await fileScheduler.run('names', () => (entry.isDirectory() ? fsPromises.rmdir(path) : fsPromises.unlink(path)));
+  });
 }
