@@ -70,6 +70,10 @@ export function deleteTopicCall(name: string): Call<kafka.DeleteTopicsResponse> 
   return callOf(kafka.deleteTopicsApi, 5, { topicNames: [name], timeoutMs });
 }
 
+export function deleteTopicByIdCall(topicId: TopicId): Call<kafka.DeleteTopicsResponse> {
+  return callOf(kafka.deleteTopicsApi, 6, { topics: [{ name: null, topicId }], timeoutMs });
+}
+
 /** Raises the log start offset of a partition. */
 export function deleteRecordsCall(name: string, partition: number, offset: number): Call<kafka.DeleteRecordsResponse> {
   const topics = [{ name, partitions: [{ partitionIndex: partition, offset }] }];

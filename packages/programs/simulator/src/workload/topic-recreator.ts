@@ -8,7 +8,7 @@ import type { TopicLife } from '../history/operations.ts';
 import { BaseActor } from './actor.ts';
 import {
   createTopicCall,
-  deleteTopicCall,
+  deleteTopicByIdCall,
   errorName,
   fetchCall,
   metadataCall,
@@ -106,10 +106,11 @@ export class TopicRecreator extends BaseActor {
     if (this.#isFullyRead) this.acknowledged += 1;
   }
 
+  /** A request without a response may still take effect, as in Kafka. By name, it would then delete the next incarnation. */
   async #delete(life: TopicLife): Promise<void> {
-    const { responses } = await this.client.call(deleteTopicCall(this.#topic));
+    const { responses } = await this.client.call(deleteTopicByIdCall(life.topicId));
     const code = responses[0]?.errorCode;
-    if (code !== ErrorCode.NONE && code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
+    if (code !== ErrorCode.NONE && code !== ErrorCode.UNKNOWN_TOPIC_ID) {
       this.#onRefusal(code);
       return;
     }
