@@ -62,8 +62,9 @@ export function profileInEnvironment(env: Environment): Profile & { readonly pro
 /** Variables that look like those of a client and have no effect. Other names pass, because the settings of a node begin with `OTTLA_` too. */
 export function variableMistakes(env: Environment, hasLogin: boolean): { variable: string; advice: string }[] {
   const known = ['profile', 'sasl-password', 'tls-key-password', ...profileNames].map(variableOf);
+  const hasUser = hasLogin || env['OTTLA_SASL_USERNAME'] !== undefined;
   return Object.keys(env).flatMap((variable) => {
-    if (variable === 'OTTLA_SASL_PASSWORD' && !hasLogin) return { variable, advice: 'set OTTLA_SASL_USERNAME too' };
+    if (variable === 'OTTLA_SASL_PASSWORD' && !hasUser) return { variable, advice: 'set OTTLA_SASL_USERNAME too' };
     if (!variable.startsWith('OTTLA_') || known.includes(variable)) return [];
     const meant = known.find(
       (name) => `${name}S` === variable || name.startsWith(variable) || name.replace('SASL_', '').startsWith(variable),
