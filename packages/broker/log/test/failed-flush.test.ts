@@ -1,10 +1,14 @@
 /** A flush ends also if the bytes that it should sync were given up before it began. FAULT-903. */
+import { VirtualDisk } from '@ottla/testing';
 import { expect, test } from 'vitest';
 import type { PartitionLog } from '../src/index.ts';
 import { batch, Rig } from './rig.ts';
 
 async function withUnsyncedRecord(): Promise<{ readonly rig: Rig; readonly log: PartitionLog }> {
-  const rig = new Rig(undefined, { flushPolicy: 'os' });
+  const plain = new Rig(undefined, { flushPolicy: 'os' });
+  // On a disk without delays, the rollback would end by itself while a flush repeats its sync.
+  const disk = new VirtualDisk({ timing: { timers: plain.time.timers, delayMs: () => 1 } });
+  const rig = Object.assign(plain, { disk });
   const log = await rig.log();
   rig.append(log, batch());
   await rig.time.runUntil(() => log.durableEndOffset > 0, 1000);
