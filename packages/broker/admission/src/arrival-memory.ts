@@ -28,10 +28,10 @@ export class ArrivalMemory {
       });
     });
     return () => {
-      if (stage === 'waiting') return leaveShare();
       if (stage === 'inShare') leaveMemory();
-      else this.#requestMemory.give(bytes);
-      this.#share.give(bytes);
+      if (stage === 'granted') this.#requestMemory.give(bytes);
+      if (stage === 'waiting') leaveShare();
+      else this.#share.give(bytes);
     };
   }
 }

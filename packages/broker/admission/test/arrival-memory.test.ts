@@ -34,9 +34,9 @@ test('a request waits while complete ones fill the request memory', () => {
   expect([isGranted, budget.freeBytes]).toEqual([true, 0]);
 });
 
-test('reservations that end in any order and at any stage give all memory back', () => {
+test('reservations that end in any order and at any stage give all memory back', async () => {
   const requests = fc.array(fc.tuple(fc.integer({ min: 2, max: 100 }), fc.nat()), { maxLength: 30 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 700, max: 1_000 }), requests, (usedBytes, sizes) => {
       const budget = new MemoryBudget(1_000);
       const arrivals = new ArrivalMemory(budget);

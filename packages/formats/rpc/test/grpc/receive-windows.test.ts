@@ -164,9 +164,9 @@ test('a connection with an ordinary call keeps 2 MiB beside many uploads, and so
   expect([afterReads(sessions).slice(0, 2), settled(withoutBudget)]).toEqual([[2, 1 / 4], [2]]);
 });
 
-test('uploads that fill their windows stay within the budget in any order of events, and one change is on its way at most', () => {
+test('uploads that fill their windows stay within the budget in any order of events, and one change is on its way at most', async () => {
   const event = fc.tuple(fc.constantFrom('begin', 'acknowledge', 'acknowledge', 'read', 'end', 'wait'), fc.nat(11));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(event, { minLength: 200, maxLength: 400 }), (events) => {
       const sessions = sessionsOf(12);
       for (const [kind, index] of events) {
