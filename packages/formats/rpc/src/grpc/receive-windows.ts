@@ -31,7 +31,7 @@ interface Connection {
   isAdmitted: boolean;
   /** What its uploads have read in the current period. */
   readBytes: number;
-  /** The number of its uploads while it is busy, and otherwise 0. */
+  /** The number of its uploads while it is busy, and otherwise 0. A client without a login takes no share from the others. */
   busyCount: number;
   /** The part of a window that is not counted. A proxy may put ordinary calls beside uploads, and those keep their usual window. */
   baseBytes: number;
@@ -75,7 +75,7 @@ export class ReceiveWindows {
   admit(session: Http2Session): void {
     const connection = this.#connectionOf(session);
     connection.isAdmitted = true;
-    this.#resize(connection);
+    this.#setBusy(connection, true);
   }
 
   callBegan(stream: Http2Stream, headers: IncomingHttpHeaders): void {
@@ -134,7 +134,7 @@ export class ReceiveWindows {
   }
 
   #setBusy(connection: Connection, isBusy: boolean): void {
-    const busyCount = isBusy ? connection.uploads.size : 0;
+    const busyCount = isBusy && connection.isAdmitted ? connection.uploads.size : 0;
     if (busyCount !== connection.busyCount) {
       this.#busyCount += busyCount - connection.busyCount;
       connection.busyCount = busyCount;

@@ -55,7 +55,11 @@ class Session extends EventEmitter {
   constructor(windows: ReceiveWindows) {
     super();
     this.#windows = windows;
-    windows.admit(this as unknown as Http2Session);
+  }
+
+  logIn(): this {
+    this.#windows.admit(this as unknown as Http2Session);
+    return this;
   }
 
   get pendingSettingsAck(): boolean {
@@ -90,7 +94,7 @@ class Session extends EventEmitter {
 
 function sessionsOf(count: number, bytesMax = budgetMiB * mebibyte): Session[] {
   const windows = new ReceiveWindows(bytesMax, clock);
-  return Array.from({ length: count }, () => new Session(windows));
+  return Array.from({ length: count }, () => new Session(windows).logIn());
 }
 
 /** The windows in MiB, once all changes are acknowledged. */
@@ -152,6 +156,17 @@ test('400 uploads with a trickle leave the memory to a busy one, and get their s
   expect(settled(sessions)).toEqual([32, ...quiet.map(() => 1 / 16)]);
   quiet[0]!.read();
   expect(settled(sessions).slice(0, 3)).toEqual([16, 16, 1 / 16]);
+});
+
+test('an upload gets its share only at its login', () => {
+  const windows = new ReceiveWindows(budgetMiB * mebibyte, clock);
+  const sessions = [new Session(windows).logIn(), new Session(windows)];
+
+  for (const session of sessions) session.call();
+
+  expect(afterReads(sessions)).toEqual([32, 1 / 16]);
+  sessions[1]!.logIn();
+  expect(afterReads(sessions)).toEqual([16, 16]);
 });
 
 test('a connection with an ordinary call keeps 2 MiB beside many uploads, and so does a server without a budget', () => {
