@@ -3,7 +3,7 @@
  *
  * Commands are pipelined. Each is planned against the *speculative* image: the committed image plus the records of all
  * commands in flight. So many commands commit with one sync. A reply waits until the records of its command are
- * committed. A reply without records waits for the commands in flight that it was planned on.
+ * committed. A reply without records waits for the commands in flight that it was planned on, and for a quorum.
  *
  * A change with a request id is committed together with the id and the reply. If a client repeats the request, any later
  * leader returns this reply and does not repeat the change. Results of commands in flight, and replies without a change,
@@ -189,16 +189,16 @@ export class CommandGate {
   }
 
   /**
-   * Returns a reply without records when it is known to be valid. With commands in flight, they must be committed first.
-   * Otherwise a quorum must confirm that this node is still the leader, since another leader may have changed the
-   * metadata. The term is compared too: after a leader change, `caughtUp` succeeds through the new leader.
+   * Returns a reply without records when it is known to be valid. The commands in flight must be committed, and a quorum must confirm
+   * that this node is still the leader. The commit alone does not show that (FAULT-912): a leader that was paused at revision 40 still
+   * finds the acknowledgements for it, although its successor has reached 43. The term is compared too: after a leader change,
+   * `caughtUp` succeeds through the new leader.
    */
   async #replyWithoutRecords(reply: MetadataReply): Promise<Result> {
     const { term } = this.#options.log.leadership();
-    const holds =
-      this.#commandsInFlight === 0 || this.#lastResult === undefined
-        ? (await this.#options.log.caughtUp()) && this.#leadsIn(term)
-        : (await this.#lastResult).kind === 'committed';
+    const plannedOn = this.#commandsInFlight === 0 ? undefined : this.#lastResult;
+    const leads = (await this.#options.log.caughtUp()) && this.#leadsIn(term);
+    const holds = leads && (plannedOn === undefined || (await plannedOn).kind === 'committed');
     if (holds) return { kind: 'committed', reply, position: (this.#committed.position - 1) as MetadataOffset };
     return refused(
       ErrorCode.NOT_CONTROLLER,
