@@ -116,6 +116,8 @@ const fixedSeeds = [
   '--seed 463649793',
   '--scenario raft --seeds 1-200',
   '--scenario metadata --seeds 1-20',
+  // FAULT-912.
+  '--scenario metadata --seed 1346492643',
 ];
 
 const simulate = (options) => `nice npm run -s simulate -- ${options}`;
