@@ -8,7 +8,7 @@ import { hasCapability, levelOf, metadataFeature } from '../features/levels.ts';
 import type { MetadataImage } from '../image.ts';
 import { replicasPerPartitionMax } from '../limits.ts';
 import type { PlanContext } from '../plan-context.ts';
-import { isActive, noBroker } from '../state/broker.ts';
+import { type BrokerRegistration, isActive, noBroker } from '../state/broker.ts';
 import { hostOfBroker, onePerHost, sharedHostProblem } from '../state/broker-hosts.ts';
 import type { PartitionState } from '../state/partition.ts';
 import { placeReplicas } from './place.ts';
@@ -40,15 +40,16 @@ export function assignByPlacement(image: MetadataImage, request: PlacementReques
   const problem = replicationProblem(image, replicationFactor);
   if (problem !== undefined) return problem;
   const hostCount = onePerHost(registered).length;
+  const cordoned = replicationFactor > hostCount ? cordonAdvice(image, registered) : '';
   if (replicationFactor > hostCount && hostCount < registered.length)
     return refused(
       ErrorCode.INVALID_REPLICATION_FACTOR,
-      `The replication factor is ${replicationFactor}, but the ${registered.length} brokers that are available for replicas are on ${counted(hostCount, 'host')}. Each replica needs a host of its own; lower the factor, or add hosts.`,
+      `The replication factor is ${replicationFactor}, but the ${registered.length} brokers that are available for replicas are on ${counted(hostCount, 'host')}. Each replica needs a host of its own; lower the factor, or add hosts.${cordoned}`,
     );
   if (replicationFactor > registered.length || brokers.length === 0)
     return refused(
       ErrorCode.INVALID_REPLICATION_FACTOR,
-      `The replication factor is ${replicationFactor}, but only ${brokers.length === 1 ? '1 broker is' : `${brokers.length} brokers are`} available for replicas.`,
+      `The replication factor is ${replicationFactor}, but only ${brokers.length === 1 ? '1 broker is' : `${brokers.length} brokers are`} available for replicas.${cordoned}`,
     );
   const activeHosts = new Set(brokers.map(hostOfBroker));
   const present = Math.min(replicationFactor, activeHosts.size);
@@ -117,6 +118,14 @@ function replicationProblem(image: MetadataImage, replicationFactor: number): As
     ErrorCode.INVALID_REPLICATION_FACTOR,
     `The replication factor is ${replicationFactor}, but a partition has one replica at level ${level} of ${metadataFeature}. Raise it to ${levelOf('replication')} once every node runs this version.`,
   );
+}
+
+/** A further sentence for a refusal, or nothing if no broker is cordoned. */
+function cordonAdvice(image: MetadataImage, uncordoned: readonly BrokerRegistration[]): string {
+  const cordoned = [...image.brokers.values()].find((broker) => !uncordoned.includes(broker));
+  if (cordoned === undefined) return '';
+  const { id } = cordoned;
+  return ` Broker ${id} is cordoned; add a broker, remove that one from the cluster, or run "ottla config unset broker ${id} cordoned.log.dirs".`;
 }
 
 function newPartition(replicas: readonly BrokerId[], isr: readonly BrokerId[]): PartitionState {

@@ -57,7 +57,7 @@ export function replicationSourceOf(
 /** The replicas up to which a topic with the default factor grows. A default of 5 for new topics must not copy all existing ones. */
 export function grownFactor(image: MetadataImage, node: NodeDefaults): number {
   const factor = Math.min(safeReplicas, defaultFactor(image, node));
-  return factor <= hostCount(image) ? factor : 1;
+  return factor <= onePerHost(replicaBrokers(image)).length ? factor : 1;
 }
 
 function namesReplicas({ replicationFactor, assignments }: NewTopic): boolean {
@@ -68,14 +68,11 @@ function isAutomatic(image: MetadataImage, topic: NewTopic, node: NodeDefaults):
   return !namesReplicas(topic) && !isBrokerConfigSet(image, node, defaultReplicationFactor);
 }
 
+/** Cordoned brokers count (FAULT-913). If one of three is cordoned, a new topic is refused instead of getting a single replica. */
 function defaultFactor(image: MetadataImage, node: NodeDefaults): number {
   const isReplicated =
     hasCapability(image, 'replication') &&
     !isBrokerConfigSet(image, node, defaultReplicationFactor) &&
-    hostCount(image) >= safeReplicas;
+    onePerHost([...image.brokers.values()]).length >= safeReplicas;
   return isReplicated ? safeReplicas : brokerConfigValue(image, node, defaultReplicationFactor);
-}
-
-function hostCount(image: MetadataImage): number {
-  return onePerHost(replicaBrokers(image)).length;
 }

@@ -58,3 +58,13 @@ test('min.insync.replicas of the request or of the brokers has precedence', () =
   expect(resolve(three, { configs: new Map([['min.insync.replicas', '1']]) })).toEqual([3, '1']);
   expect(resolve(three, {}, [['min.insync.replicas', '3']])).toEqual([3, undefined]);
 });
+
+test('with one of three brokers cordoned, a topic is refused instead of getting a single replica (FAULT-913)', () => {
+  const resource = { type: 4, name: '2' } as const;
+  const cordoned = replay(three, { kind: 'configSet', resource, name: 'cordoned.log.dirs', value: '*' });
+
+  const { reply } = run(cordoned, createTopics(newTopic('t', { replicationFactor: -1 })));
+
+  expect(resolve(cordoned)).toEqual([3, '2']);
+  expect(reply.topics[0]?.outcome.message).toMatch(/only 2 brokers .* "ottla config unset broker 2 cordoned.log.dirs"/);
+});
