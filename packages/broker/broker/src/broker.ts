@@ -105,7 +105,7 @@ class AssembledBroker implements Broker {
       repairs: this.#replication?.repairs,
       setAside: this.#replication?.setAside,
       isSilent: () => this.#registration.isSilent,
-      clockProblem: () => this.#clockChecks?.problem,
+      clockProblem: () => this.clockProblem,
       hungDisks: () => this.#diskWatch.hungDisks,
       storage: () => this.#storage,
     });
@@ -160,6 +160,10 @@ class AssembledBroker implements Broker {
       isReady: () => (options.registers === false ? undefined : this.ready),
       withoutLeader: () => countWithoutLeader(options.metadata.image()),
     });
+  }
+
+  get clockProblem(): string | undefined {
+    return this.#clockChecks?.problem;
   }
 
   get waiting(): number {

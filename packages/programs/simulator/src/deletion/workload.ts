@@ -137,8 +137,13 @@ export class DeletionWorkload implements ClusterExtension {
     const hasFiles = ({ key }: Ledger): boolean =>
       view.members.some((member) => (logOn(member, key)?.sizeBytes ?? 0) > 0);
     const findUnexpired = (): Ledger | undefined => aging.find((ledger) => ledger.present.size > 0 || hasFiles(ledger));
-    if (!(await control.until(clusterRecoverWithinMs, recoveryCheckMs, () => findUnexpired() === undefined)))
-      view.report('expired-records-stay', `${findUnexpired()?.key} has records long after their retention`);
+    const expiresWithin = (limitMs: number): Promise<boolean> =>
+      control.until(limitMs, recoveryCheckMs, () => findUnexpired() === undefined);
+    if (await expiresWithin(clusterRecoverWithinMs)) return;
+    // If all clocks have jumped, none confirms another, and expiry waits for `clock.jump.wait.ms` (docs/reference/clocks.md).
+    const areAllPaused = view.members.every(({ machine }) => machine.node?.broker.clockProblem !== undefined);
+    if (areAllPaused && (await expiresWithin(Number(longMs)))) return;
+    control.violate('expired-records-stay', `${findUnexpired()?.key} has records long after their retention`);
   }
 
   /** Reads each topic from its start, and checks that every acknowledged record that is missing was due for deletion. */

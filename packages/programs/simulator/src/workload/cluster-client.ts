@@ -13,6 +13,8 @@ import type { Context } from './surroundings.ts';
 export class ClusterClient {
   readonly #brokers: readonly KafkaClient[];
   readonly #leaders = new Map<PartitionKey, KafkaClient>();
+  /** The leader epoch of each entry of `#leaders`, and the highest one that this client has seen for its partition. */
+  readonly #epochs = new Map<PartitionKey, { readonly current: number; readonly highest: number }>();
   #coordinator: KafkaClient | undefined;
   /** The index of the broker for requests that each broker can serve. */
   #anyBrokerIndex = 0;
@@ -64,6 +66,12 @@ export class ClusterClient {
     return this.#brokers.length === 1 ? this.#anyBroker : this.#leaders.get(key);
   }
 
+  /** Whether a node that was cut off has named a former leader. Clients that follow KIP-320 ignore that, but this one tries it. */
+  hasFormerLeader(key: PartitionKey): boolean {
+    const { current = 0, highest = 0 } = this.#epochs.get(key) ?? {};
+    return current < highest;
+  }
+
   /** The leader has refused a request, because it no longer is the leader. */
   forget(key: PartitionKey): void {
     this.#leaders.delete(key);
@@ -82,10 +90,12 @@ export class ClusterClient {
   async #fetchLeaders(topics: readonly string[]): Promise<void> {
     const metadata = await this.call(metadataCall(topics, false));
     for (const { name, partitions } of metadata.topics) {
-      for (const { partitionIndex, leaderId, errorCode } of partitions) {
+      for (const { partitionIndex, leaderId, leaderEpoch: current, errorCode } of partitions) {
         const leader = this.#brokers[leaderId - 1];
-        if (errorCode === ErrorCode.NONE && leader !== undefined)
-          this.#leaders.set(partitionKey(name ?? '', partitionIndex), leader);
+        if (errorCode !== ErrorCode.NONE || leader === undefined) continue;
+        const key = partitionKey(name ?? '', partitionIndex);
+        this.#leaders.set(key, leader);
+        this.#epochs.set(key, { current, highest: Math.max(current, this.#epochs.get(key)?.highest ?? 0) });
       }
     }
   }

@@ -142,6 +142,8 @@ export class IdempotentProducer extends BaseActor {
     const isGone = !this.context.catalog.topics.includes(topicOf(operation.key));
     if (isGone) return 'done';
     if (code === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && blockedPartitions.has(operation.key)) return 'again';
+    // As in Kafka, a former leader that has not noticed its successor judges the sequence by its own log.
+    if (code === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && this.client.hasFormerLeader(operation.key)) return 'again';
     if (retriable) return 'again';
     // After jumps of the wall clock, the timestamps of a batch can be too far from the time of the broker.
     if (code !== ErrorCode.INVALID_TIMESTAMP)

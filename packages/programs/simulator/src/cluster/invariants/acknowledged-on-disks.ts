@@ -1,6 +1,6 @@
 /** A record that was acknowledged with acks=all is on the disks of `min.insync.replicas` hosts (FAULT-52, INV-HOST-2). */
 import type { BrokerId } from '@ottla/base';
-import { ConfigResourceType, configOf } from '@ottla/metadata-core';
+import { ConfigResourceType, configOf, replicaCountOf } from '@ottla/metadata-core';
 import { isPromised } from '../../checkers/known-records.ts';
 import { topicOf } from '../../history/history.ts';
 import type { SendOperation } from '../../history/operations.ts';
@@ -17,6 +17,8 @@ interface PendingSend {
   readonly starts: readonly number[];
   /** The replicas when it began. */
   readonly replicas: readonly BrokerId[];
+  /** Their number, without those that a move was adding. */
+  readonly replicaCount: number;
 }
 
 export class AcknowledgedOnDisks implements ClusterInvariant {
@@ -29,13 +31,16 @@ export class AcknowledgedOnDisks implements ClusterInvariant {
   inspect(view: ClusterView): void {
     const { sends } = view.history;
     const down = this.#down;
-    for (const send of sends.slice(this.#seenSends))
+    for (const send of sends.slice(this.#seenSends)) {
+      const state = view.states.of(send.key);
       this.#pendingSends.push({
         send,
         down,
         starts: view.members.map(({ machine }) => machine.starts),
-        replicas: view.states.of(send.key)?.replicas ?? [],
+        replicas: state?.replicas ?? [],
+        replicaCount: state === undefined ? Infinity : replicaCountOf(state),
       });
+    }
     this.#seenSends = sends.length;
     this.#down = new Map(
       view.members.filter(({ machine }) => machine.isDown).map((member) => [member, member.machine.starts]),
@@ -49,7 +54,7 @@ export class AcknowledgedOnDisks implements ClusterInvariant {
 
 /** Counts the hosts that have an acknowledged send on disk, and reports too few. Skips sends for which that cannot be known. */
 function check(
-  { send, down, starts, replicas: before }: PendingSend,
+  { send, down, starts, replicas: before, replicaCount }: PendingSend,
   { members, states, history, report }: ClusterView,
 ): void {
   const { key, baseOffset, values } = send;
@@ -72,7 +77,8 @@ function check(
     return typeof end === 'number' && (end >= endOffset || mayHaveLost(member)) ? [member.hostId] : [];
   });
   const copies = new Set(hosts).size;
-  if (copies >= minInsyncReplicasOf(members, topicOf(key))) return;
+  // A topic that grows from one replica keeps accepting writes until its copies are complete (docs/operations/durability.md).
+  if (copies >= Math.min(replicaCount, minInsyncReplicasOf(members, topicOf(key)))) return;
   report(
     'acknowledged-on-disks',
     `${values[0]} was acknowledged at ${key}@${baseOffset}, and the replicas end at ${durableEnds.join(', ')}`,
