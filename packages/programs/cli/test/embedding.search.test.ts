@@ -170,6 +170,7 @@ test('nodes on disk close every file, and have their data after a restart', asyn
   const producer = new Producer({ bootstrapServers: node.grpcBootstrap });
   expect((await producer.send({ topic: 'kept', partition: 0, value: 'x' })).offset).toBe(8);
   await producer.close();
+  await node.stop();
   await rm(dataDir, { recursive: true, force: true });
 }, 120_000);
 

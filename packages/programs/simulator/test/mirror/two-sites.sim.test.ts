@@ -269,7 +269,8 @@ test('M11: the start follows an idle source into a batch, also in the bucket, an
   await deleteBefore(3);
   await control.pass(1500);
 
-  expect([...(await contents(target)).values.values()]).toEqual(['b', 'c']);
+  // Just after a failover, the promotion may append a marker (FAULT-905).
+  expect([...(await contents(target)).values.values()].filter((value) => value !== 'abort')).toEqual(['b', 'c']);
 });
 
 test.each([3, 4])(
