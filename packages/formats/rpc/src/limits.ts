@@ -73,6 +73,9 @@ export const reservationCheckMs = 5_000;
 /** With less, the request loses its reservation and continues without one, so that a client which has stalled does not block the others. */
 export const reservedProgressBytesMin = 65_536;
 
+/** The checks within which a large request must arrive. For 4 MiB, that demands 512 KiB for each, so a few slow clients cannot hold all memory. */
+export const reservationChecksMax = 8;
+
 /** `serverConnectionWindowBytes` on a connection for uploads. */
 export const uploadConnectionWindowBytes = 67_108_864;
 

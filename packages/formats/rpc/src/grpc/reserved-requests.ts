@@ -8,7 +8,12 @@
  */
 import type { Http2Stream } from 'node:http2';
 import type { RpcUploadMemory, Timer, Timers } from '@ottla/base';
-import { reservationCheckMs, reservedProgressBytesMin, unreservedRequestBytesMax } from '../limits.ts';
+import {
+  reservationCheckMs,
+  reservationChecksMax,
+  reservedProgressBytesMin,
+  unreservedRequestBytesMax,
+} from '../limits.ts';
 
 export interface Reserving {
   readonly memory: Pick<RpcUploadMemory, 'reserve'>;
@@ -57,16 +62,16 @@ export class ReservingDecoder {
     this.#state = 'waiting';
     this.#release = this.#reserving.memory.reserve(messageBytes, () => {
       this.#state = 'reserved';
-      this.#checkLater();
+      this.#checkLater(Math.max(reservedProgressBytesMin, messageBytes / reservationChecksMax));
       this.#stream.resume();
     });
   }
 
-  #checkLater(): void {
+  #checkLater(progressBytesMin: number): void {
     this.#bytesSinceCheck = 0;
     this.#check = this.#reserving.timers.after(reservationCheckMs, () => {
-      if (this.#bytesSinceCheck < reservedProgressBytesMin) this.#giveBack('expired');
-      else this.#checkLater();
+      if (this.#bytesSinceCheck < progressBytesMin) this.#giveBack('expired');
+      else this.#checkLater(progressBytesMin);
     });
   }
 

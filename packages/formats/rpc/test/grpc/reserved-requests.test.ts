@@ -159,6 +159,19 @@ test('a slow request keeps its reservation, and one that has stalled loses it an
   expect(reservations).toMatchObject([{ releases: 1 }]);
 });
 
+test('a request of 1 MB must grow by more than a smaller one', async () => {
+  const { reservations, expiries, send } = await served();
+  const frame = frameOf(1_000_000);
+  await send(frame.subarray(0, 1_000));
+  await expect.poll(() => reservations.length).toBe(1);
+  reservations[0]!.grant();
+  await send(frame.subarray(1_000, 1_000 + reservedProgressBytesMin));
+
+  for (const check of [...expiries]) check();
+
+  expect(reservations[0]!.releases).toBe(1);
+});
+
 test.each(['waiting', 'granted'])('a call that is cancelled ends its %s reservation', async (state) => {
   const { call, reservations, expiries, send } = await served();
   await send(frameOf(large).subarray(0, 100_000));
