@@ -122,8 +122,8 @@ export interface Broker {
   readonly admission: Admission;
   /** The metrics, for listeners that use `services`. */
   readonly metrics: BrokerMetrics;
-  /** Why time-based expiry is paused; undefined if it is not. */
-  readonly clockProblem: string | undefined;
+  /** Whether time-based expiry waits because the clock has jumped. */
+  readonly isClockJumpUnconfirmed: boolean;
   /** Measures the lag of the consumer groups that this node coordinates, for the next scrape. Takes a bounded time. */
   measureGroups(): Promise<void>;
   /** Samples throughput and lag from now on, for `services.history`. */

@@ -105,7 +105,7 @@ class AssembledBroker implements Broker {
       repairs: this.#replication?.repairs,
       setAside: this.#replication?.setAside,
       isSilent: () => this.#registration.isSilent,
-      clockProblem: () => this.clockProblem,
+      clockProblem: () => this.#clockChecks?.problem,
       hungDisks: () => this.#diskWatch.hungDisks,
       storage: () => this.#storage,
     });
@@ -162,8 +162,9 @@ class AssembledBroker implements Broker {
     });
   }
 
-  get clockProblem(): string | undefined {
-    return this.#clockChecks?.problem;
+  get isClockJumpUnconfirmed(): boolean {
+    const { clock } = this.#options.platform;
+    return clock instanceof NodeClock && clock.state.jump !== undefined;
   }
 
   get waiting(): number {

@@ -36,6 +36,7 @@ export class DeletionWorkload implements ClusterExtension {
   #context: Context | undefined;
   #deletionCheck: GoneRecords | undefined;
   #isHealed = false;
+  #hasSkewedClocks = false;
   #firstUploadMs = 0;
 
   constructor(seed: number, plant: DeletionPlant | undefined) {
@@ -118,6 +119,7 @@ export class DeletionWorkload implements ClusterExtension {
       [delayCompletions, 0.6],
     ] as const;
     const faults = drawn.filter(([, share]) => this.#chance.chance(share));
+    this.#hasSkewedClocks = faults.some(([fault]) => fault === skewClocks);
     await Promise.all([changeMembership(options), ...faults.map(([fault]) => fault(options, () => nowMs() >= endMs))]);
   }
 
@@ -141,8 +143,8 @@ export class DeletionWorkload implements ClusterExtension {
       control.until(limitMs, recoveryCheckMs, () => findUnexpired() === undefined);
     if (await expiresWithin(clusterRecoverWithinMs)) return;
     // If all clocks have jumped, none confirms another, and expiry waits for `clock.jump.wait.ms` (docs/reference/clocks.md).
-    const areAllPaused = view.members.every(({ machine }) => machine.node?.broker.clockProblem !== undefined);
-    if (areAllPaused && (await expiresWithin(Number(longMs)))) return;
+    const haveAllJumped = view.members.every(({ machine }) => machine.node?.broker.isClockJumpUnconfirmed === true);
+    if (this.#hasSkewedClocks && haveAllJumped && (await expiresWithin(Number(longMs)))) return;
     control.violate('expired-records-stay', `${findUnexpired()?.key} has records long after their retention`);
   }
 
