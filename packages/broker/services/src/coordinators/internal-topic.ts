@@ -11,7 +11,7 @@ export interface InternalTopicSettings {
   readonly replicationFactor: number;
 }
 
-type InternalTopicContext = ServiceContext<'metadata' | 'readiness' | 'defaults'>;
+type InternalTopicContext = ServiceContext<'metadata' | 'readiness' | 'defaults' | 'logger'>;
 
 /**
  * A topic that the broker itself creates when it is first needed. It is compacted. If it was created with one replica, it
@@ -23,6 +23,7 @@ export class InternalTopic {
   readonly #context: InternalTopicContext;
   #creating: Promise<string | undefined> | undefined;
   #isUpgrading = false;
+  #loggedRefusal: string | undefined;
 
   constructor(name: string, settings: InternalTopicSettings, context: InternalTopicContext) {
     this.#name = name;
@@ -86,8 +87,16 @@ export class InternalTopic {
     const outcome = created?.outcome ?? (result.ok ? undefined : result.outcome);
     if (outcome === undefined || created === undefined) return outcome?.message;
     if (outcome.code === ErrorCode.TOPIC_ALREADY_EXISTS) return undefined;
+    if (outcome.code === ErrorCode.INVALID_REPLICATION_FACTOR) this.#logRefusal(outcome.message);
     if (outcome.code !== ErrorCode.NONE) return outcome.message;
     await readiness.whenReady(created.topicId, autoCreateWaitMsMax);
     return undefined;
+  }
+
+  /** Clients only see that their coordinator is not available, and retry. So the operator learns the reason here, once. */
+  #logRefusal(reason: string): void {
+    if (reason !== this.#loggedRefusal)
+      this.#context.logger.warn('topic.internal.refused', { topic: this.#name, reason });
+    this.#loggedRefusal = reason;
   }
 }

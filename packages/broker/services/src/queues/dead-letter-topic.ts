@@ -2,7 +2,7 @@
  * Maintains the dead-letter topic of a queue. A letter is the record that a failed job leaves there. The node makes these changes, because
  * the ACLs of a worker do not allow them.
  */
-import { deadLetterTopicOf, succeeded } from '@ottla/base';
+import { deadLetterTopicOf, ErrorCode, succeeded } from '@ottla/base';
 import {
   ConfigResourceType,
   ConfigSource,
@@ -78,7 +78,10 @@ export async function replaceDeletedLetterTopic(
   ]);
   const topic = { name, partitions: 1, replicationFactor: -1, assignments: [], configs, wantsSafeMinimum: true };
   const result = await metadata.submit({ kind: 'createTopics', topics: [topic], validateOnly: false });
-  if (result.kind === 'committed' && result.reply.topics.every(({ outcome }) => succeeded(outcome)))
+  const created = result.kind === 'committed' ? result.reply.topics[0]?.outcome : undefined;
+  if (created?.code === ErrorCode.INVALID_REPLICATION_FACTOR)
+    throw new Error(`topic ${name} was deleted, and cannot be created again: ${created.message}`);
+  if (created !== undefined && succeeded(created))
     logger.warn('queue.dead_letters.topic_created', {
       group: groupId,
       topic: name,

@@ -4,12 +4,14 @@
  */
 
 import { type BrokerId, counted, ErrorCode, type LeaderEpoch, outcome, type ProtocolOutcome } from '@ottla/base';
+import { cordonedLogDirs } from '../configs/cordon-config.ts';
 import { hasCapability, levelOf, metadataFeature } from '../features/levels.ts';
-import type { MetadataImage } from '../image.ts';
+import { configOf, type MetadataImage } from '../image.ts';
 import { replicasPerPartitionMax } from '../limits.ts';
 import type { PlanContext } from '../plan-context.ts';
 import { type BrokerRegistration, isActive, noBroker } from '../state/broker.ts';
 import { hostOfBroker, onePerHost, sharedHostProblem } from '../state/broker-hosts.ts';
+import { ConfigResourceType } from '../state/config-resource.ts';
 import type { PartitionState } from '../state/partition.ts';
 import { placeReplicas } from './place.ts';
 import { replicaBrokers } from './replica-brokers.ts';
@@ -120,12 +122,14 @@ function replicationProblem(image: MetadataImage, replicationFactor: number): As
   );
 }
 
-/** A further sentence for a refusal, or nothing if no broker is cordoned. */
+/** A further sentence for a refusal, or nothing if no host is wholly cordoned. */
 function cordonAdvice(image: MetadataImage, uncordoned: readonly BrokerRegistration[]): string {
-  const cordoned = [...image.brokers.values()].find((broker) => !uncordoned.includes(broker));
+  const hosts = new Set(uncordoned.map(hostOfBroker));
+  const cordoned = [...image.brokers.values()].find((broker) => !hosts.has(hostOfBroker(broker)));
   if (cordoned === undefined) return '';
   const { id } = cordoned;
-  return ` Broker ${id} is cordoned; add a broker, remove that one from the cluster, or run "ottla config unset broker ${id} cordoned.log.dirs".`;
+  const isOwn = configOf(image, { type: ConfigResourceType.broker, name: String(id) }).has(cordonedLogDirs.name);
+  return ` Broker ${id} is cordoned; add a broker, remove that one from the cluster, or run "ottla config unset broker ${isOwn ? id : 'all'} cordoned.log.dirs".`;
 }
 
 function newPartition(replicas: readonly BrokerId[], isr: readonly BrokerId[]): PartitionState {

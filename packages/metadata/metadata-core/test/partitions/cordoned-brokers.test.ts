@@ -38,10 +38,10 @@ test('a topic cannot have more replicas than the other brokers', () => {
   expect(reply.topics[0]?.outcome.code).toBe(ErrorCode.INVALID_REPLICATION_FACTOR);
 });
 
-test('without a replication factor, a topic gets three replicas only if there are three other brokers', () => {
+test('without a replication factor, a topic is refused if fewer than three other brokers remain', () => {
   const { reply } = run(run(cordoned, cordon(3)).image, createTopics(newTopic('t', { replicationFactor: -1 })));
 
-  expect(reply.topics[0]).toMatchObject({ outcome: { code: ErrorCode.NONE }, replicationFactor: 1 });
+  expect(reply.topics[0]).toMatchObject({ outcome: { code: ErrorCode.INVALID_REPLICATION_FACTOR } });
 });
 
 test('a rebalance moves no replicas to the broker, until it may get new ones again', () => {

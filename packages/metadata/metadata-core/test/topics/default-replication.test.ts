@@ -68,3 +68,11 @@ test('with one of three brokers cordoned, a topic is refused instead of getting 
   expect(resolve(cordoned)).toEqual([3, '2']);
   expect(reply.topics[0]?.outcome.message).toMatch(/only 2 brokers .* "ottla config unset broker 2 cordoned.log.dirs"/);
 });
+
+test('the refusal names the default of all brokers if the cordon comes from there', () => {
+  const cordoned = replay(three, { kind: 'configSet', resource: ofAllBrokers, name: 'cordoned.log.dirs', value: '*' });
+
+  const { reply } = run(cordoned, createTopics(newTopic('t', { replicationFactor: -1 })));
+
+  expect(reply.topics[0]?.outcome.message).toContain('"ottla config unset broker all cordoned.log.dirs"');
+});
