@@ -1,27 +1,5 @@
 import type { ApiSchema } from '../notation.ts';
 
-/** The structures of a heartbeat, which the description of a group repeats. */
-const commonStructs = `
-      struct KeyValue 0+
-        key string 0+
-        value string 0+
-      struct TopicInfo 0+
-        name string 0+
-        partitions int32 0+
-        replicationFactor int16 0+
-        topicConfigs []KeyValue 0+
-      struct Endpoint 0+
-        host string 0+
-        port uint16 0+
-      struct TaskOffset 0+
-        subtopologyId string 0+
-        partition int32 0+
-        offset int64 0+
-      struct TaskIds 0+
-        subtopologyId string 0+
-        partitions []int32 0+
-`;
-
 /** Kafka's APIs for streams groups. `../notation.ts` explains the lines of their fields. */
 export const streamsApis: readonly ApiSchema[] = [
   {
@@ -59,7 +37,24 @@ export const streamsApis: readonly ApiSchema[] = [
       taskOffsets []TaskOffset? 0+ = null
       taskEndOffsets []TaskOffset? 0+ = null
       shutdownApplication bool 0+ = false
-      ${commonStructs}
+      struct KeyValue 0+
+        key string 0+
+        value string 0+
+      struct TopicInfo 0+
+        name string 0+
+        partitions int32 0+
+        replicationFactor int16 0+
+        topicConfigs []KeyValue 0+
+      struct Endpoint 0+
+        host string 0+
+        port uint16 0+
+      struct TaskOffset 0+
+        subtopologyId string 0+
+        partition int32 0+
+        offset int64 0+
+      struct TaskIds 0+
+        subtopologyId string 0+
+        partitions []int32 0+
     `,
     response: `
       throttleTimeMs int32 0+
@@ -136,11 +131,28 @@ export const streamsApis: readonly ApiSchema[] = [
           targetAssignment Assignment 0+
           isClassic bool 0+
         authorizedOperations int32 0+ = -2147483648
+      struct Endpoint 0+
+        host string 0+
+        port uint16 0+
+      struct TaskOffset 0+
+        subtopologyId string 0+
+        partition int32 0+
+        offset int64 0+
       struct Assignment 0+
         activeTasks []TaskIds 0+
         standbyTasks []TaskIds 0+
         warmupTasks []TaskIds 0+
-      ${commonStructs}
+      struct TaskIds 0+
+        subtopologyId string 0+
+        partitions []int32 0+
+      struct KeyValue 0+
+        key string 0+
+        value string 0+
+      struct TopicInfo 0+
+        name string 0+
+        partitions int32 0+
+        replicationFactor int16 0+
+        topicConfigs []KeyValue 0+
     `,
   },
 ];
