@@ -27,14 +27,15 @@ test('the setting has priority over the memory limits of the system', () => {
   expect(budget({ containerBytes: 400 * mebibyte }, { 'memory.max.bytes': '1GiB' })).toBe(1024);
 });
 
-test('the shares leave memory for the process, and queued.max.request.bytes has priority over its share', () => {
+test('the other shares leave memory for the windows of uploads, and queued.max.request.bytes has priority over its share', () => {
   const shares = (texts: Readonly<Record<string, string>>) =>
     brokerSettings(resolveNodeSettings([{ name: 'test', texts: new Map(Object.entries(texts)) }]).resolved).memory;
 
-  const { parkedRequests, ...parts } = shares({});
+  const { parkedRequests, uploadWindowBytes, ...parts } = shares({});
   const sum = Object.values(parts).reduce((total, bytes) => total + bytes, parkedRequests * 2048);
 
   expect(sum).toBeLessThanOrEqual(464 * mebibyte);
+  expect(sum + uploadWindowBytes).toBeLessThanOrEqual(512 * mebibyte);
   expect(shares({ 'queued.max.request.bytes': '7MiB' })).toEqual({ ...shares({}), requestBytes: 7 * mebibyte });
   expect(shares({ 'memory.max.bytes': '1GiB' }).responseBytes).toBe(2 * parts.responseBytes);
 });
