@@ -17,7 +17,7 @@ export class SdkProducer extends BaseActor {
   readonly #producer: Producer<string, string>;
   #serial = 0;
   override acknowledged = 0;
-  #unsettled = 0;
+  readonly #unsettled = new Set<SendOperation>();
 
   constructor(name: string, context: Context) {
     super(name, context);
@@ -33,7 +33,9 @@ export class SdkProducer extends BaseActor {
 
   override async step(): Promise<void> {
     const { keys } = this.context.catalog;
-    if (!this.isWorking() || keys.length === 0 || this.#unsettled >= unsettledMax) return;
+    if (!this.isWorking() || keys.length === 0) return;
+    // Records for a deleted topic wait for their delivery timeout, as in Kafka. They must not hold back the other topics.
+    if ([...this.#unsettled].filter(({ key }) => keys.includes(key)).length >= unsettledMax) return;
     const count = this.random.between(1, this.context.swarm.batchRecordsMax);
     for (let index = 0; index < count; index += 1) this.#send(this.random.pick(keys));
     await this.#producer.ready();
@@ -48,7 +50,7 @@ export class SdkProducer extends BaseActor {
     const value = `${this.name}:${this.#serial++}`;
     const operation = history.send({ producer: this.name, key, acks: 'all', idempotent: true, values: [value] });
     const content = padded(value, this.random.below(paddingMax(1, swarm.valueBytesMax)));
-    this.#unsettled += 1;
+    this.#unsettled.add(operation);
     this.#producer.send({ topic: topicOf(key), partition: indexOf(key), key: value, value: content }).then(
       ({ offset }) => this.#settled(operation, offset),
       (error: unknown) => this.#failed(operation, error),
@@ -56,7 +58,7 @@ export class SdkProducer extends BaseActor {
   }
 
   #settled(operation: SendOperation, offset: number): void {
-    this.#unsettled -= 1;
+    this.#unsettled.delete(operation);
     if (this.isKilled) return;
     operation.outcome = 'ok';
     operation.baseOffset = offset;
@@ -65,7 +67,7 @@ export class SdkProducer extends BaseActor {
   }
 
   #failed(operation: SendOperation, error: unknown): void {
-    this.#unsettled -= 1;
+    this.#unsettled.delete(operation);
     if (!(error instanceof OttlaClientError)) throw error;
     if (!this.isKilled) this.note(`${error.code} (${error.outcome}) for ${String(operation.values[0])}`);
     if (error.outcome === 'definitelyFailed') operation.outcome = 'failed';
