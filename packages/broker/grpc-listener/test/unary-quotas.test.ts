@@ -36,6 +36,19 @@ test('the request of a delayed response uses no memory', async () => {
   await node.stop();
 });
 
+// FAULT-166.
+test('the bytes of headers count for the quota', async () => {
+  const { node, channel } = await rigWithQuota('producer_byte_rate', 10_000);
+  const record = { id: 1, topic: 't', headers: [{ key: 'k'.repeat(75_000), value: new Uint8Array(75_000) }] };
+  const startMs = node.time.elapsedMs;
+
+  await node.settle(channel.unary(messagesService.publishOne, { record, acks: Acks.all }));
+
+  // 150 kB at 10 kB/s take 15 s, of which the window grants 10 to 11 s.
+  expect(node.time.elapsedMs - startMs).toBeGreaterThan(3500);
+  await node.stop();
+});
+
 test('a response is delayed for a limited time, and for at most half of the remaining deadline', async () => {
   const rig = await rigWithQuota('producer_byte_rate', 1);
   const { node } = rig;
