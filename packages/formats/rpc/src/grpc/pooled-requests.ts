@@ -7,6 +7,7 @@
 import type { Http2Stream } from 'node:http2';
 import type { ServerInterceptor } from '@grpc/grpc-js';
 import { type BufferPool, type BufferRef, pooledBytesMin } from '@ottla/base';
+import { unreservedRequestBytesMax } from '../limits.ts';
 import { type Reserving, ReservingDecoder } from './reserved-requests.ts';
 import { SocketReads } from './socket-reads.ts';
 
@@ -20,17 +21,22 @@ export interface LibraryCall {
   readonly stream: Http2Stream;
 }
 
-/** Lets the methods at `paths` read their messages into pooled memory. `bufferRefs` receives the references. */
+/**
+ * Lets the methods at `paths` read their messages into pooled memory. `bufferRefs` receives the references. With `reserving`, the large
+ * requests of all methods wait for memory. A call that is limited to small requests, as those of the health service are, needs none.
+ */
 export function poolRequests(
-  buffers: BufferPool,
+  buffers: BufferPool | undefined,
   paths: ReadonlySet<string>,
   bufferRefs: MessageBufferRefs,
   reserving?: Reserving,
 ): ServerInterceptor {
   const interceptor = ({ path }: { readonly path: string }, call: LibraryCall): LibraryCall => {
-    if (!paths.has(path) || !hasTestedShape(call)) return call;
-    const decoder = new PooledDecoder(buffers, bufferRefs, call.maxReceiveMessageSize);
-    call.decoder = reserving === undefined ? decoder : new ReservingDecoder(decoder, call.stream, reserving);
+    const pool = paths.has(path) ? buffers : undefined;
+    const reserves = reserving !== undefined && call.maxReceiveMessageSize > unreservedRequestBytesMax;
+    if ((pool === undefined && !reserves) || !hasTestedShape(call)) return call;
+    const decoder = new PooledDecoder(pool, bufferRefs, call.maxReceiveMessageSize);
+    call.decoder = reserves ? new ReservingDecoder(decoder, call.stream, reserving) : decoder;
     return call;
   };
   return interceptor as unknown as ServerInterceptor;
@@ -53,10 +59,10 @@ export function messageBytesOf(header: Buffer, messageBytesMax: number): number 
 
 /**
  * Splits the received bytes into messages, each with its header. The memory of a message is taken when all of its bytes
- * have arrived, so that a length field alone allocates nothing.
+ * have arrived, so that a length field alone allocates nothing. Without a pool, each message gets a buffer of its own.
  */
 export class PooledDecoder {
-  readonly #buffers: BufferPool;
+  readonly #buffers: BufferPool | undefined;
   readonly #bufferRefs: MessageBufferRefs;
   readonly #messageBytesMax: number;
   readonly #reads = new SocketReads();
@@ -67,7 +73,7 @@ export class PooledDecoder {
   /** The size of the message with its header; undefined until the header has arrived. */
   #messageBytes: number | undefined;
 
-  constructor(buffers: BufferPool, bufferRefs: MessageBufferRefs, messageBytesMax: number) {
+  constructor(buffers: BufferPool | undefined, bufferRefs: MessageBufferRefs, messageBytesMax: number) {
     this.#buffers = buffers;
     this.#bufferRefs = bufferRefs;
     this.#messageBytesMax = messageBytesMax;
@@ -111,7 +117,7 @@ export class PooledDecoder {
     this.#pieces = [];
     this.#bytes = 0;
     this.#messageBytes = undefined;
-    if (bytes < pooledBytesMin) return Buffer.concat(pieces, bytes);
+    if (this.#buffers === undefined || bytes < pooledBytesMin) return Buffer.concat(pieces, bytes);
     const bufferRef = this.#buffers.take(bytes);
     const { buffer, byteOffset } = bufferRef.bytes;
     this.#bufferRefs.set(buffer, bufferRef);

@@ -49,8 +49,8 @@ export async function listenGrpc(
   closing: () => void,
 ): Promise<RpcListener> {
   const bufferRefs: MessageBufferRefs = new WeakMap();
-  const pooling = poolingInterceptors(ports, options.uploadMemory, registrations, bufferRefs);
-  const interceptors = [acceptResponseParts, limitHealthRequests, ...pooling];
+  const pooling = poolingInterceptor(ports, options.uploadMemory, registrations, bufferRefs);
+  const interceptors = [acceptResponseParts, limitHealthRequests, pooling];
   const server = new Server({ ...settings(options), interceptors });
   const open = new Set<GrpcServerStream>();
   const { clock, timers } = ports;
@@ -87,15 +87,14 @@ function windowsOf(memory: RpcUploadMemory | undefined, clock: Clock): ReceiveWi
   return windowsByMemory.getOrInsertComputed(memory, () => new ReceiveWindows(memory.windowBytesMax, clock));
 }
 
-/** The interceptor for methods whose handlers take requests in borrowed memory. */
-function poolingInterceptors(
+function poolingInterceptor(
   { buffers, timers }: GrpcServerPorts,
   memory: RpcUploadMemory | undefined,
   registrations: readonly RpcRegistration[],
   bufferRefs: MessageBufferRefs,
-): ServerInterceptor[] {
+): ServerInterceptor {
   const paths = registrations.filter(({ borrowsRequests }) => borrowsRequests).map(({ method }) => method.path);
-  return buffers === undefined ? [] : [poolRequests(buffers, new Set(paths), bufferRefs, memory && { memory, timers })];
+  return poolRequests(buffers, new Set(paths), bufferRefs, memory && { memory, timers });
 }
 
 const plainTextRefusal =

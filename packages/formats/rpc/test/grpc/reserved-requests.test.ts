@@ -32,7 +32,10 @@ interface Served {
   readonly send: (data: Buffer) => Promise<void>;
 }
 
-async function served(onRequest: (stream: RpcStream<Uint8Array>) => void = () => undefined): Promise<Served> {
+async function served(
+  onRequest: (stream: RpcStream<Uint8Array>) => void = () => undefined,
+  borrowsRequests = true,
+): Promise<Served> {
   const reservations: Reservation[] = [];
   const received: number[] = [];
   const expiries = new Set<() => void>();
@@ -61,7 +64,7 @@ async function served(onRequest: (stream: RpcStream<Uint8Array>) => void = () =>
       ended: ignore,
       failed: ignore,
     }),
-    { borrowsRequests: true },
+    { borrowsRequests },
   );
   const limits = { messageBytesMax: 2 ** 20, connectionsMax: 1, streamsPerConnectionMax: 1 };
   const listener = await createGrpcNetwork({ clock, timers: steered, buffers: new BufferPool() }).listen(
@@ -107,6 +110,17 @@ test('a large request and those behind it are read only when its memory is grant
   reservations[0]!.grant();
   await expect.poll(() => received).toEqual([small, large, 7]);
   expect([reservations.length, reservations[0]!.releases, expiries.size]).toEqual([1, 1, 0]);
+});
+
+test('a method that does not borrow its requests waits for memory too', async () => {
+  const { reservations, received, send } = await served(undefined, false);
+
+  await send(frameOf(large));
+
+  await expect.poll(() => reservations).toMatchObject([{ bytes: large + 5, releases: 0 }]);
+  expect(received).toEqual([]);
+  reservations[0]!.grant();
+  await expect.poll(() => [received, reservations[0]!.releases]).toEqual([[large], 1]);
 });
 
 test('a call that its handler has paused reserves nothing for its next request', async () => {

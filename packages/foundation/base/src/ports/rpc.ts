@@ -130,7 +130,7 @@ export interface RpcUploadMemory {
   /** The bytes that the receive windows of all uploads divide among them. */
   readonly windowBytesMax: number;
   /**
-   * Reserves the memory for a request of a method with `borrowsRequests`, and calls `granted` when it may be read, possibly at once.
+   * Reserves the memory for a large request, and calls `granted` when it may be read, possibly at once.
    * The returned function ends the wait or the reservation; call it once.
    */
   reserve(bytes: number, granted: () => void): () => void;
