@@ -82,7 +82,7 @@ export const clusterConfigDeclarations: ClusterConfigDeclarations = {
     kind: 'int',
     name: 'default.replication.factor',
     documentation:
-      'The replication factor for a new topic, if the request does not specify one. If you leave this unset, and at least three hosts have brokers that are registered and not cordoned, the topic gets three replicas and min.insync.replicas=2. A topic that is created on fewer hosts gets both when the third one joins.',
+      'The replication factor for a new topic, if the request does not specify one. If you leave this unset, and at least three hosts have registered brokers, the topic gets three replicas and min.insync.replicas=2. It is rejected while cordons leave fewer hosts. A topic that is created on fewer hosts gets both when the third one joins.',
     default: 1,
     min: 1,
     max: 100,
