@@ -10,19 +10,13 @@ const namedTypes = ['topic', 'group', 'transactionalId', 'key', 'lock', 'electio
 const plainRoles = ['producer', 'consumer', 'viewer', 'operator'] as const;
 export const queueRoles = ['adder', 'worker', 'watcher'] as const;
 
-export interface AclFlags
-  extends ClientFlags,
-    Readonly<Partial<Record<(typeof namedTypes)[number], readonly string[]>>> {
+type ResourceFlags = { readonly [Type in (typeof namedTypes)[number]]?: readonly string[] };
+type RoleFlags = { readonly [Role in (typeof plainRoles | typeof queueRoles)[number]]?: boolean };
+
+export interface AclFlags extends ClientFlags, ResourceFlags, RoleFlags {
   readonly cluster?: boolean;
   readonly prefix?: boolean;
   readonly operation?: readonly AclOperation[];
-  readonly producer?: boolean;
-  readonly consumer?: boolean;
-  readonly viewer?: boolean;
-  readonly operator?: boolean;
-  readonly adder?: boolean;
-  readonly worker?: boolean;
-  readonly watcher?: boolean;
   readonly steps?: boolean;
   readonly deny?: boolean;
   readonly host?: readonly string[];
@@ -85,7 +79,6 @@ function hostsFrom(text: string, before: readonly string[] = []): readonly strin
   throw new InvalidArgumentError('it must be one IP address, such as 10.0.0.7; names and ranges never match');
 }
 
-/** The resources of the flags. */
 export function targetsOf(flags: AclFlags): readonly Target[] {
   const pattern = flags.prefix === true ? 'prefixed' : 'literal';
   const named = namedTypes.flatMap((resourceType) =>
@@ -112,7 +105,6 @@ export function checkNames(targets: readonly Target[]): void {
   }
 }
 
-/** Whether the flags name operations. */
 export function hasOperations(flags: AclFlags): boolean {
   return (
     [...plainRoles, ...queueRoles].some((role) => flags[role] === true) ||

@@ -7,6 +7,7 @@ import {
   type Admin,
   aclRights,
 } from '@ottla/admin';
+import { counted } from '@ottla/base';
 import type { Command } from 'commander';
 import { revokedCheckedMax } from '../limits.ts';
 import { notice, printLines } from '../output/print.ts';
@@ -25,13 +26,11 @@ import {
   type Target,
   targetsOf,
 } from './acl-flags.ts';
-import { clientCommand, counted, print, withAdmin } from './client-options.ts';
+import { type Columns, clientCommand, print, printList, repeated, withAdmin } from './client-options.ts';
 
-/** Adds the commands. */
 export function addAclCommands(program: Command): void {
   const acl = program.command('acl').description('manage user permissions on topics, groups, keys and other resources');
-  const sub = (usage: string, description: string): Command =>
-    clientCommand(acl.command(usage).description(description));
+  const sub = (usage: string, description: string): Command => clientCommand(acl, usage).description(description);
   const prefix = ['--prefix', 'treat the resource names as prefixes'] as const;
   rightOptions(
     sub('grant <user>', "allow a user or Group:NAME to perform operations on resources; '*' means all users"),
@@ -58,20 +57,16 @@ export function addAclCommands(program: Command): void {
       "check a user's permissions and show the deciding rule; exits with code 1 if a permission is missing",
     ),
   )
-    .option(
-      '--member-of <group>',
-      "a group in the user's token; may be repeated",
-      (name: string, before: readonly string[] | undefined) => [...(before ?? []), name],
-    )
+    .option('--member-of <group>', "a group in the user's token; may be repeated", repeated)
     .action(check);
 }
 
-const columns = {
-  user: ({ principal }: Acl) => userOf(principal),
-  permission: ({ permission }: Acl) => permission,
-  operation: ({ operation }: Acl) => dashed(operation),
-  resource: (acl: Acl) => resourceText(acl),
-  host: ({ host }: Acl) => host,
+const columns: Columns<Acl> = {
+  user: ({ principal }) => userOf(principal),
+  permission: ({ permission }) => permission,
+  operation: ({ operation }) => dashed(operation),
+  resource: resourceText,
+  host: ({ host }) => host,
 };
 
 async function grant(user: string, flags: AclFlags): Promise<void> {
@@ -113,8 +108,8 @@ async function list(user: string | undefined, flags: AclFlags): Promise<void> {
     targets.length === 0 ? [who] : targets.map((target) => ({ ...who, ...target, pattern: 'match' }));
   const found = await withAdmin(flags, (admin) => Promise.all(filters.map((filter) => admin.acls.list(filter))));
   const acls = [...new Map(found.flat().map((acl) => [JSON.stringify(acl), acl])).values()];
-  if (acls.length > 0 || flags.json === true) print(flags, acls, columns);
-  else printLines(user === undefined && targets.length === 0 ? 'there are no ACLs' : 'there are no such ACLs');
+  const whenEmpty = user === undefined && targets.length === 0 ? 'there are no ACLs' : 'there are no such ACLs';
+  printList(flags, acls, whenEmpty, columns);
 }
 
 async function revoke(user: string, flags: AclFlags & { readonly all?: boolean }): Promise<void> {

@@ -11,15 +11,16 @@ import {
   sections,
   yamlOf,
 } from '@ottla/apply';
+import { counted } from '@ottla/base';
 import { type Command, InvalidArgumentError } from 'commander';
 import { replaceFile } from '../files/replace-file.ts';
 import { homePath } from '../input/home-path.ts';
-import { plainMessage } from '../output/plain-message.ts';
-import { notice, noticeInterruption, noticeJson, printJson, printLines } from '../output/print.ts';
+import { exitAtInterrupt, notice, noticeJson, printJson, printLines } from '../output/print.ts';
+import { plainMessage } from '../output/report-error.ts';
 import { writeOut } from '../output/standard-streams.ts';
 import { UsageError } from '../usage-error.ts';
-import { clientCommand, counted, printOutcome, withAdmin } from './client-options.ts';
-import { type RegistryFlags, registryOf, withRegistryFlag } from './registry-flags.ts';
+import { printOutcome, withAdmin } from './client-options.ts';
+import { type RegistryFlags, registryCommand, registryOf } from './registry-flags.ts';
 
 interface ApplyFlags extends RegistryFlags {
   readonly plan?: boolean;
@@ -35,7 +36,7 @@ interface ExportFlags extends RegistryFlags {
 }
 
 export function addApplyCommand(program: Command): void {
-  withRegistryFlag(clientCommand(program.command('apply <file>')))
+  registryCommand(program, 'apply <file>')
     .description(
       'create and update topics, queues, ACLs and more to match a YAML or JSON file; use - for standard input',
     )
@@ -52,7 +53,7 @@ export function addApplyCommand(program: Command): void {
 }
 
 export function addExportCommand(program: Command): void {
-  withRegistryFlag(clientCommand(program.command('export [file]')))
+  registryCommand(program, 'export [file]')
     .description(
       'export the cluster\'s topics, queues, ACLs and more to a file for "ottla apply" (default: standard output)',
     )
@@ -93,15 +94,11 @@ async function apply(path: string, flags: ApplyFlags): Promise<void> {
     announced.add(note);
     if (!json) printLines(`note: ${note}`);
   };
-  const interrupt = (): void => {
-    noticeInterruption(
-      planOnly
-        ? 'nothing was changed'
-        : `at least ${counted(made.length, 'change')} made; apply the file again for the rest`,
-    );
-    process.exit(130);
-  };
-  process.once('SIGINT', interrupt);
+  const stopListening = exitAtInterrupt(() =>
+    planOnly
+      ? 'nothing was changed'
+      : `at least ${counted(made.length, 'change')} made; apply the file again for the rest`,
+  );
   try {
     const file = await readClusterFile(homePath('the file', path));
     const result = await withAdmin(flags, (admin) =>
@@ -124,7 +121,7 @@ async function apply(path: string, flags: ApplyFlags): Promise<void> {
     else notice(first, ...more);
     process.exitCode = code === 'invalidFile' ? 2 : 1;
   } finally {
-    process.off('SIGINT', interrupt);
+    stopListening();
   }
 }
 

@@ -3,32 +3,28 @@ import { counted } from '@ottla/base';
 import type { LostBackupObject, VerifiedBackup } from '@ottla/node';
 import type { Command } from 'commander';
 import { pointIdOrName, wholeNumber } from '../input/typed-values.ts';
-import { notice, noticeInterruption, progressOutput } from '../output/print.ts';
+import { exitAtInterrupt, notice, progressOutput } from '../output/print.ts';
 import { sizeText } from '../output/size-text.ts';
 import { UsageError } from '../usage-error.ts';
 import { bucketLocation } from './bucket-location.ts';
 import { type ClientFlags, clientCommand, printOutcome, withAdmin } from './client-options.ts';
 
 export function addPointCommands(backup: Command): void {
-  clientCommand(
-    backup
-      .command('verify')
-      .description('read a whole recovery point without restoring it; fails if a restore would fail'),
-  )
+  clientCommand(backup, 'verify')
+    .description('read a whole recovery point without restoring it; fails if a restore would fail')
     .argument(
       '[url]',
       'the cluster\'s remote.storage.url; credentials work as in "ottla restore" (default: OTTLA_REMOTE_STORAGE_URL, or the cluster\'s own URL if that is a file: directory)',
     )
     .option('--point <id>', 'the id or name of the recovery point (default: the newest)', pointIdOrName)
     .action(verify);
-  clientCommand(
-    backup.command('keep <name>').description('take a recovery point, and keep it under a name until you release it'),
-  )
+  clientCommand(backup, 'keep <name>')
+    .description('take a recovery point, and keep it under a name until you release it')
     .option('--point <id>', 'keep this existing recovery point instead of taking a new one', wholeNumber(1))
     .action(keep);
-  clientCommand(
-    backup.command('release <name>').description('release a kept recovery point, so that it expires like any other'),
-  ).action(release);
+  clientCommand(backup, 'release <name>')
+    .description('release a kept recovery point, so that it expires like any other')
+    .action(release);
 }
 
 export function noticeDelay(problem: string): void {
@@ -48,10 +44,7 @@ async function verify(
     shownMs = performance.now();
     output.write(`read ${sizeText(bytes)} of ${sizeText(allBytes)}${output.isTerminal ? '   \r' : '\n'}`);
   };
-  process.once('SIGINT', () => {
-    noticeInterruption('the point is not verified, and nothing was changed');
-    process.exit(130);
-  });
+  exitAtInterrupt(() => 'the point is not verified, and nothing was changed');
   const verified = await verifyBackup({ ...bucketLocation(url), point: flags.point, onProgress });
   const { id, takenAtMs, partitions, readBytes, restorable, lost } = verified;
   const summary = `point ${id} of ${new Date(takenAtMs).toISOString()} ${restorable ? 'can be restored' : 'is damaged'}: ${counted(partitions, 'partition')}, ${sizeText(readBytes)} read`;

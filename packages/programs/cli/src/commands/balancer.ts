@@ -1,37 +1,35 @@
 /** `ottla cluster balancer status | pause | resume | mode | adopt`. */
 
 import type { Admin, BalancerMode, BalancerMove, BalancerStatus } from '@ottla/admin';
-import { topicsText } from '@ottla/base';
+import { counted, topicsText } from '@ottla/base';
 import { Argument, type Command } from 'commander';
 import { durationText } from '../output/duration-text.ts';
 import { printJson, printLines } from '../output/print.ts';
 import { sizeText } from '../output/size-text.ts';
-import { type ClientFlags, clientCommand, counted, print, printOutcome, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, print, printOutcome, withAdmin } from './client-options.ts';
 import { uncordonCommand } from './moves.ts';
 import { queryServers } from './query-servers.ts';
 
-/** Adds the commands. */
 export function addBalancerCommands(cluster: Command): void {
   const balancer = cluster.command('balancer').description('control the balancer, which moves replicas automatically');
-  clientCommand(
-    balancer
-      .command('status', { isDefault: true })
-      .description(
-        "show the balancer's current and planned moves, and anything that blocks them (the default command)",
-      ),
-  ).action(showStatus);
-  clientCommand(
-    balancer.command('pause').description('stop starting new moves; moves that are in progress continue'),
-  ).action(pause);
-  clientCommand(balancer.command('resume').description('resume a paused balancer')).action(resume);
+  clientCommand(balancer, 'status', { isDefault: true })
+    .description("show the balancer's current and planned moves, and anything that blocks them (the default command)")
+    .action(showStatus);
+  clientCommand(balancer, 'pause')
+    .description('stop starting new moves; moves that are in progress continue')
+    .action((flags: ClientFlags) => change(flags, (admin) => admin.balancer.pause()));
+  clientCommand(balancer, 'resume')
+    .description('resume a paused balancer')
+    .action((flags: ClientFlags) => change(flags, (admin) => admin.balancer.resume()));
   const modes =
     'repair replaces lost replicas, frees up full disks and spreads replicas across racks; balance also spreads replicas evenly over the brokers';
-  clientCommand(balancer.command('mode').description('choose which replicas the balancer moves'))
+  clientCommand(balancer, 'mode')
+    .description('choose which replicas the balancer moves')
     .addArgument(new Argument('<mode>', modes).choices(['off', 'repair', 'balance']))
-    .action(setMode);
-  clientCommand(
-    balancer.command('adopt <topic>').description("let the balancer move a topic's manually placed partitions"),
-  ).action(adopt);
+    .action((mode: BalancerMode, flags: ClientFlags) => change(flags, (admin) => admin.balancer.setMode(mode)));
+  clientCommand(balancer, 'adopt <topic>')
+    .description("let the balancer move a topic's manually placed partitions")
+    .action(adopt);
 }
 
 async function showStatus(flags: ClientFlags): Promise<void> {
@@ -88,18 +86,6 @@ function printMoves(flags: ClientFlags, { moves, morePlanned, state }: BalancerS
 function progressText({ state, copiedBytes, sizeBytes }: BalancerMove): string {
   const percent = sizeBytes === 0 ? '' : ` ${Math.min(99, Math.floor((100 * copiedBytes) / sizeBytes))} %`;
   return `${state === 'stalled' ? 'STALLED' : state}${percent}`;
-}
-
-function pause(flags: ClientFlags): Promise<void> {
-  return change(flags, (admin) => admin.balancer.pause());
-}
-
-function resume(flags: ClientFlags): Promise<void> {
-  return change(flags, (admin) => admin.balancer.resume());
-}
-
-function setMode(mode: BalancerMode, flags: ClientFlags): Promise<void> {
-  return change(flags, (admin) => admin.balancer.setMode(mode));
 }
 
 /** Prints the state afterwards, because it may differ from what the operator expects: a balancer that is resumed can be off. */

@@ -2,26 +2,27 @@
 
 import { Admin } from '@ottla/admin';
 import { findRunningNode } from '@ottla/client-core';
-import { type Command, InvalidArgumentError, Option } from 'commander';
+import { type Command, type CommandOptions, InvalidArgumentError, Option } from 'commander';
 import { pathOption } from '../input/home-path.ts';
-import { printJson, printLines, printTable } from '../output/print.ts';
+import { notice, printJson, printLines, printTable } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { type SecurityFlags, securityOptionsOf, withSecurityFlags } from './security-flags.ts';
 
-export { counted } from '@ottla/base';
+export interface OutputFlags {
+  readonly json?: boolean;
+}
 
-/** Flags of every client command. */
-export interface ClientFlags extends SecurityFlags {
+export interface ClientFlags extends SecurityFlags, OutputFlags {
   readonly bootstrapServer: string;
   /** Set by `--data-dir`. */
   readonly clusterIdentity?: string | undefined;
-  readonly json?: boolean;
 }
 
 const defaultServer = '127.0.0.1:9093';
 
-/** Adds the flags of every client command. */
-export function clientCommand(command: Command): Command {
+/** Adds a command that has the flags of every client command. */
+export function clientCommand(parent: Command, usage: string, options?: CommandOptions): Command {
+  const command = parent.command(usage, options);
   return withSecurityFlags(command)
     .addOption(
       new Option('--bootstrap-server <host:port>', 'gRPC address of a node, or a comma-separated list')
@@ -63,7 +64,6 @@ export function staleOption(command: Command): Command {
   );
 }
 
-/** The options that every client of a command needs. */
 export function clientOptionsOf(flags: ClientFlags): CommandClientOptions {
   const { bootstrapServer: bootstrapServers, clusterIdentity } = flags;
   return { bootstrapServers, clusterIdentity, clientId: 'ottla-cli', ...securityOptionsOf(flags) };
@@ -85,12 +85,16 @@ export async function withAdmin<Result>(flags: ClientFlags, task: (admin: Admin)
   }
 }
 
+/** Producers and consumers would wait for a cluster that is not running. This request fails immediately. */
+export async function requireRunningCluster(flags: ClientFlags): Promise<void> {
+  await withAdmin(flags, (admin) => admin.describeCluster());
+}
+
+/** The cell of each item, by the heading of its column. */
+export type Columns<Item> = Readonly<Record<string, (item: Item) => string | number | boolean>>;
+
 /** Prints rows as a table, or the objects behind them as JSON. */
-export function print<Item>(
-  flags: ClientFlags,
-  items: readonly Item[],
-  columns: Readonly<Record<string, (item: Item) => string | number | boolean>>,
-): void {
+export function print<Item>(flags: OutputFlags, items: readonly Item[], columns: Columns<Item>): void {
   if (flags.json === true) {
     printJson(items);
     return;
@@ -99,13 +103,29 @@ export function print<Item>(
   printTable(Object.keys(columns), rows);
 }
 
+/** Like `print`, but prints `whenEmpty` instead of a table without rows. */
+export function printList<Item>(
+  flags: OutputFlags,
+  items: readonly Item[],
+  whenEmpty: string,
+  columns: Columns<Item>,
+): void {
+  if (items.length === 0 && flags.json !== true) printLines(whenEmpty);
+  else print(flags, items, columns);
+}
+
+/** Writes advice for people to standard error, unless `--json` is given. */
+export function advise({ json }: OutputFlags, sentence: string): void {
+  if (json !== true) notice(sentence);
+}
+
 /** Prints the result: one line or several, or an object with `--json`. */
-export function printOutcome(flags: ClientFlags, text: string | readonly string[], result: object): void {
+export function printOutcome(flags: OutputFlags, text: string | readonly string[], result: object): void {
   if (flags.json === true) printJson(result);
   else printLines(...[text].flat());
 }
 
 /** Collects the values of an option that may be repeated. */
-export function repeated(text: string, before: readonly string[]): readonly string[] {
+export function repeated(text: string, before: readonly string[] = []): readonly string[] {
   return [...before, text];
 }

@@ -1,20 +1,19 @@
 /** `ottla cluster members [add | remove | readmit]`: the members of the metadata quorum. */
 
 import type { MemberChange, QuorumView } from '@ottla/admin';
-import { pollUntil } from '@ottla/base';
+import { nodesText, partitionsByTopicText, pollUntil } from '@ottla/base';
 import { defaultClientPlatform } from '@ottla/client-core';
 import type { Command } from 'commander';
 import { duration } from '../input/typed-values.ts';
-import { completeOf, nodesText, partitionsByTopicText } from '../output/partition-list.ts';
+import { completeOf } from '../output/partition-list.ts';
 import { notice } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientCommand, print, printOutcome, repeated, withAdmin } from './client-options.ts';
 import { changeUntilDone, isNoMember } from './member-change.ts';
-import { lagOf } from './member-lag.ts';
-import { type LeftToDo, leftToDo } from './member-progress.ts';
+import { type LeftToDo, lagOf, leftToDo } from './member-progress.ts';
 import { type ReadmitFlags, readmit } from './member-readmission.ts';
 import { addThrottle } from './moves.ts';
-import { queryServers, quorumOf, serversBut } from './query-servers.ts';
+import { healthOf, queryServers, quorumOf, serversBut } from './query-servers.ts';
 import { type ReplaceFlags, replaceReplicas } from './replace-replicas.ts';
 import { furtherBrokersOf } from './whole-host.ts';
 
@@ -31,19 +30,13 @@ const readmissionSecondsDefault = 600;
 const settledChecksMax = 10;
 const settledCheckMs = 300;
 
-/** Adds the commands. */
 export function addMemberCommands(cluster: Command): void {
   const members = cluster.command('members').description('show, add and remove members of the metadata quorum');
-  clientCommand(
-    members
-      .command('list', { isDefault: true })
-      .description('list the members of the metadata quorum (the default command)'),
-  ).action(list);
-  const adding = changing(
-    members
-      .command('add <id@host:port...>')
-      .description('add nodes to the metadata quorum as voters; give the id and peer port address of each'),
-  )
+  clientCommand(members, 'list', { isDefault: true })
+    .description('list the members of the metadata quorum (the default command)')
+    .action(list);
+  const adding = changing(members, 'add <id@host:port...>')
+    .description('add nodes to the metadata quorum as voters; give the id and peer port address of each')
     .option(
       '--remove <id>',
       'a node to replace; it is removed in the same change, and its replicas are copied to other nodes',
@@ -52,14 +45,12 @@ export function addMemberCommands(cluster: Command): void {
     )
     .option('--no-copy', 'do not copy the replicas of removed nodes');
   addThrottle(adding).action(add);
-  changing(members.command('remove <id...>').description('remove nodes from the metadata quorum')).action(remove);
-  const readmitting = members
-    .command('readmit <id[@host:port]>')
-    .description('let a voter that has lost its data rejoin with the same id and an empty data directory');
-  changing(readmitting, readmissionSecondsDefault).action(readmitMember);
+  changing(members, 'remove <id...>').description('remove nodes from the metadata quorum').action(remove);
+  changing(members, 'readmit <id[@host:port]>', readmissionSecondsDefault)
+    .description('let a voter that has lost its data rejoin with the same id and an empty data directory')
+    .action(readmitMember);
 }
 
-/** The members as a table. */
 export function printMembers(flags: ClientFlags, { leaderId, committedPosition, members }: QuorumView): void {
   print(flags, members, {
     node: ({ id }) => id,
@@ -70,8 +61,8 @@ export function printMembers(flags: ClientFlags, { leaderId, committedPosition, 
   });
 }
 
-function changing(command: Command, timeoutSeconds: number = timeoutSecondsDefault): Command {
-  return clientCommand(command)
+function changing(members: Command, usage: string, timeoutSeconds: number = timeoutSecondsDefault): Command {
+  return clientCommand(members, usage)
     .option('--timeout <seconds>', 'how long to wait for the change to complete', duration(1, 1000), timeoutSeconds)
     .option('--force', 'continue even if a removed node has the only replica of a partition');
 }
@@ -118,8 +109,7 @@ async function change(given: ChangeFlags, named: Required<MemberChange>): Promis
 
 async function withWholeHosts(flags: ChangeFlags, named: Required<MemberChange>): Promise<Required<MemberChange>> {
   if (named.remove.length === 0) return named;
-  const { health } = await queryServers(flags, () => Promise.resolve());
-  const further = furtherBrokersOf(health, named.remove).filter((id) => !named.remove.includes(id));
+  const further = furtherBrokersOf(await healthOf(flags), named.remove).filter((id) => !named.remove.includes(id));
   if (further.length > 0) notice(`a host leaves as a whole, so this change also covers ${nodesText(further)}`);
   return { ...named, remove: [...named.remove, ...further] };
 }
@@ -155,7 +145,7 @@ async function cancelPendingAddition(flags: ChangeFlags, remove: readonly number
  */
 function remainingChange(flags: ChangeFlags, wanted: Required<MemberChange>): Promise<LeftToDo> {
   return pollUntil(defaultClientPlatform(), { intervalMs: settledCheckMs }, async (attempt) => {
-    const { quorum } = (await queryServers(flags, () => Promise.resolve())).health;
+    const { quorum } = await healthOf(flags);
     if (quorum?.changing === false) return leftToDo(wanted, quorum);
     return (quorum === undefined || attempt === settledChecksMax) && { left: wanted, done: [] };
   });
@@ -166,8 +156,7 @@ function remainingChange(flags: ChangeFlags, wanted: Required<MemberChange>): Pr
  * earlier command has removed passes, because it is still registered as a broker.
  */
 async function refuseUnknownNodes(flags: ChangeFlags, remove: readonly number[]): Promise<void> {
-  const { health } = await queryServers(flags, () => Promise.resolve());
-  const { quorum, brokers } = health;
+  const { quorum, brokers } = await healthOf(flags);
   if (quorum === undefined) return;
   const known = [...quorum.members, ...brokers].map(({ id }) => id);
   const strangers = remove.filter((id) => !known.includes(id));

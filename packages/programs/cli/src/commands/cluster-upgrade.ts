@@ -1,28 +1,20 @@
 /** `ottla cluster upgrade`: makes the functions of a new version available when all nodes run it. */
 import type { ExaminedNode, FeatureLevel } from '@ottla/admin';
-import { nodesText, ottlaVersion } from '@ottla/base';
+import { counted, nodesText, ottlaVersion } from '@ottla/base';
 import type { Command } from 'commander';
 import { notice } from '../output/print.ts';
-import { type ClientFlags, clientCommand, counted, printOutcome, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, printOutcome, withAdmin } from './client-options.ts';
 
-interface UpgradeFlags extends ClientFlags {
-  readonly execute?: boolean;
-}
-
-/** Adds the command to `ottla cluster`. */
 export function addUpgradeCommand(cluster: Command): void {
-  clientCommand(
-    cluster
-      .command('upgrade')
-      .description(
-        'show the features of this version that are not enabled yet, because a node might still run an older version',
-      ),
-  )
+  clientCommand(cluster, 'upgrade')
+    .description(
+      'show the features of this version that are not enabled yet, because a node might still run an older version',
+    )
     .option('--execute', 'enable the features; after that, earlier versions can no longer run in this cluster')
     .action(upgrade);
 }
 
-async function upgrade(flags: UpgradeFlags): Promise<void> {
+async function upgrade(flags: ClientFlags & { readonly execute?: boolean }): Promise<void> {
   const { execute = false } = flags;
   const { version, levels, nodes } = await withAdmin(flags, async (admin) => ({
     version: (await admin.describeCluster()).version,

@@ -1,13 +1,12 @@
 /** `ottla cluster status | members | transfer-leader | decommission | rebalance | moves | balancer | remove | upgrade | snapshot`. */
 
-import type { BrokerHealth, ClusterDescription, ClusterHealth } from '@ottla/admin';
-import { hostAndPort, nodesText } from '@ottla/base';
+import type { BrokerHealth, ClusterDescription, ClusterHealth, Distribution } from '@ottla/admin';
+import { counted, hostAndPort, nodesText, topicsText } from '@ottla/base';
 import type { Command } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
-import { distributionText } from '../output/distribution-text.ts';
 import { notice, printLines } from '../output/print.ts';
 import { addBalancerCommands } from './balancer.ts';
-import { type ClientFlags, clientCommand, print, printOutcome, withAdmin } from './client-options.ts';
+import { advise, type ClientFlags, clientCommand, print, printOutcome, withAdmin } from './client-options.ts';
 import { addMemberCommands, printMembers } from './cluster-members.ts';
 import { addUpgradeCommand } from './cluster-upgrade.ts';
 import { addThrottle, type HostFlags, type MoveFlags, planOrMove, showMoves, uncordonCommand } from './moves.ts';
@@ -15,17 +14,16 @@ import { queryServers } from './query-servers.ts';
 import { addRemoveCommand } from './remove-node.ts';
 import { unregister } from './unregister.ts';
 
-/** Adds the commands. */
 export function addClusterCommands(program: Command): void {
   const cluster = program.command('cluster').description('manage the cluster, its nodes and its metadata quorum');
   addStatusCommand(cluster);
   addMemberCommands(cluster);
-  clientCommand(cluster.command('transfer-leader').description('transfer the metadata leadership to another member'))
+  clientCommand(cluster, 'transfer-leader')
+    .description('transfer the metadata leadership to another member')
     .argument('<id>', 'the id of the voter that should become the leader', wholeNumber(0))
     .action(transferLeader);
-  clientCommand(
-    cluster.command('unregister').description('remove the registration of a broker that is permanently out of service'),
-  )
+  clientCommand(cluster, 'unregister')
+    .description('remove the registration of a broker that is permanently out of service')
     .argument('<id>', 'the id of a fenced broker (one that the cluster considers offline)', wholeNumber(0))
     .option(
       '--force',
@@ -33,38 +31,32 @@ export function addClusterCommands(program: Command): void {
     )
     .action(unregister);
   const execute = ['--execute', 'move the replicas, and wait until they are copied'] as const;
-  const decommissioning = clientCommand(
-    cluster
-      .command('decommission')
-      .description('show a plan for moving all replicas off a node, and carry it out with --execute'),
-  )
+  const decommissioning = clientCommand(cluster, 'decommission')
+    .description('show a plan for moving all replicas off a node, and carry it out with --execute')
     .argument('<id>', 'the node whose replicas are moved', wholeNumber(0))
     .option('--host', "move the replicas of all brokers on this node's host");
   addThrottle(decommissioning.option(...execute)).action(decommission);
-  const rebalancing = clientCommand(
-    cluster
-      .command('rebalance')
-      .description('show a plan for spreading replicas and leaders evenly, and carry it out with --execute'),
+  const rebalancing = clientCommand(cluster, 'rebalance').description(
+    'show a plan for spreading replicas and leaders evenly, and carry it out with --execute',
   );
   addThrottle(rebalancing.option(...execute)).action(rebalance);
-  clientCommand(cluster.command('moves').description('show which replicas are being moved'))
+  clientCommand(cluster, 'moves')
+    .description('show which replicas are being moved')
     .option('--cancel', 'cancel all moves; the partitions keep their original replicas')
     .action(showMoves);
   addBalancerCommands(cluster);
   addRemoveCommand(cluster);
   addUpgradeCommand(cluster);
-  clientCommand(
-    cluster
-      .command('snapshot')
-      .description('make the connected node write a metadata snapshot now, which shortens its metadata log'),
-  ).action(snapshot);
+  clientCommand(cluster, 'snapshot')
+    .description('make the connected node write a metadata snapshot now, which shortens its metadata log')
+    .action(snapshot);
 }
 
 /** Adds `ottla cluster status`, or its short form `ottla status`. */
 export function addStatusCommand(parent: Command): void {
-  clientCommand(
-    parent.command('status').description('show the metadata quorum, and the brokers with their addresses'),
-  ).action(status);
+  clientCommand(parent, 'status')
+    .description('show the metadata quorum, and the brokers with their addresses')
+    .action(status);
 }
 
 async function status(flags: ClientFlags): Promise<void> {
@@ -149,6 +141,27 @@ async function rebalance(flags: MoveFlags): Promise<void> {
 async function snapshot(flags: ClientFlags): Promise<void> {
   const taken = await withAdmin(flags, (admin) => admin.takeSnapshot());
   printOutcome(flags, `node ${taken.nodeId} has a snapshot of the metadata up to position ${taken.position}`, taken);
-  if (flags.json !== true)
-    notice('this shortens the metadata log, and is not a backup; "ottla snapshot save FILE" saves the metadata');
+  advise(flags, 'this shortens the metadata log, and is not a backup; "ottla snapshot save FILE" saves the metadata');
+}
+
+/** Describes a distribution for which no move is left. */
+function distributionText({ even, brokers, unevenTopics, notPreferred, outOfServiceIds }: Distribution): string {
+  if (even) return 'replicas and leaders are distributed evenly';
+  const replicas = rangeText(brokers.map((broker) => broker.replicas));
+  const leaders = rangeText(brokers.map((broker) => broker.leaders));
+  const parts = [`the distribution is uneven: replicas per broker ${replicas}, leaders ${leaders}`];
+  if (unevenTopics.length > 0) parts.push(`uneven within ${topicsText(unevenTopics)}`);
+  if (outOfServiceIds.length > 0) parts.push(`left out because out of service: ${nodesText(outOfServiceIds)}`);
+  if (notPreferred > 0)
+    parts.push(
+      `not led by the first replica: ${counted(notPreferred, 'partition')}, which "ottla topic elect-leaders --all" changes when it is in sync`,
+    );
+  if (outOfServiceIds.length + notPreferred === 0)
+    parts.push('the cause is racks, hosts, replicas on cordoned nodes, or topics with different replication factors');
+  return parts.join('; ');
+}
+
+function rangeText(counts: readonly number[]): string {
+  if (new Set(counts).size <= 1) return String(counts[0] ?? 0);
+  return `${Math.min(...counts)} to ${Math.max(...counts)}`;
 }

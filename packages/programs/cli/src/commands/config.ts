@@ -7,30 +7,24 @@ import { UsageError } from '../usage-error.ts';
 import { type ClientFlags, clientCommand, print, printOutcome, withAdmin } from './client-options.ts';
 import { configuring, consultConfigs, printUsePlan, type UseFlags, withUseFlags } from './topic-uses.ts';
 
-interface DescribeFlags extends ClientFlags {
-  readonly all?: boolean;
-}
-
-/** Adds the commands. */
 export function addConfigCommands(program: Command): void {
   const config = program
     .command('config')
     .description('view and change the settings of topics, nodes and consumer groups');
   const kinds = '<type> is topic, broker or group. <name> is a topic, a group, a node id, or "all" for every node';
-  clientCommand(config.command('describe <type> <name>').description(`show the settings in effect. ${kinds}`))
+  clientCommand(config, 'describe <type> <name>')
+    .description(`show the settings in effect. ${kinds}`)
     .option('--all', 'include settings that have their default value')
     .action(describe);
-  withUseFlags(
-    clientCommand(config.command('set <type> <name> [name=value...]').description(`change settings. ${kinds}`)),
-  ).action(set);
-  withUseFlags(
-    clientCommand(
-      config.command('unset <type> <name> <setting...>').description(`reset settings to their defaults. ${kinds}`),
-    ),
-  ).action(unset);
+  withUseFlags(clientCommand(config, 'set <type> <name> [name=value...]'))
+    .description(`change settings. ${kinds}`)
+    .action(set);
+  withUseFlags(clientCommand(config, 'unset <type> <name> <setting...>'))
+    .description(`reset settings to their defaults. ${kinds}`)
+    .action(unset);
 }
 
-async function describe(type: string, name: string, flags: DescribeFlags): Promise<void> {
+async function describe(type: string, name: string, flags: ClientFlags & { readonly all?: boolean }): Promise<void> {
   const resource = resourceOf(type, name);
   const found = await withAdmin(flags, (admin) => admin.describeConfigs(resource));
   const shown = flags.all === true || flags.json === true ? found : found.filter(({ source }) => source !== 'default');

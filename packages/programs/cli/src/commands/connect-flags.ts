@@ -10,8 +10,8 @@ import { homePath } from '../input/home-path.ts';
 import { size, word } from '../input/typed-values.ts';
 import { progressOutput } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { clientCommand, clientOptionsOf, repeated } from './client-options.ts';
-import { type RegistryFlags, withRegistryFlag } from './registry-flags.ts';
+import { clientOptionsOf, repeated } from './client-options.ts';
+import { type RegistryFlags, registryCommand } from './registry-flags.ts';
 
 export interface ConnectFlags extends RegistryFlags {
   readonly group: string;
@@ -26,11 +26,11 @@ export interface ConnectFlags extends RegistryFlags {
 
 type Plugins = NonNullable<ConnectOptions['plugins']>;
 
-export function withConnectFlags(command: Command): Command {
+export function connectCommand(parent: Command, usage: string): Command {
   const ownDirectories =
-    command.name() === 'worker' ? '' : ", in addition to the current directory and the connector file's directory";
-  const variables = command.name() === 'worker' ? 'CONNECT_*' : 'all except OTTLA_*';
-  return withRegistryFlag(clientCommand(command))
+    usage === 'worker' ? '' : ", in addition to the current directory and the connector file's directory";
+  const variables = usage === 'worker' ? 'CONNECT_*' : 'all except OTTLA_*';
+  return registryCommand(parent, usage)
     .addOption(groupOption())
     .option(
       '--plugin <module>',

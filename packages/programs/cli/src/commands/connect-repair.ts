@@ -1,11 +1,12 @@
 /** `ottla connect verify`, `snapshot` and `rebuild`: find where a copy differs from its database, and mend it. */
+import { counted } from '@ottla/base';
 import { type Command, Option } from 'commander';
 import { duration } from '../input/typed-values.ts';
 import { notice, printJson, printLines, progressOutput } from '../output/print.ts';
-import { startProgress } from '../output/progress.ts';
+import { type Progress, startProgress } from '../output/progress.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, clientOptionsOf, counted } from './client-options.ts';
-import { type ConnectFlags, connectOptionsOf, groupOption, readConnectors, withConnectFlags } from './connect-flags.ts';
+import { type ClientFlags, clientCommand, clientOptionsOf } from './client-options.ts';
+import { type ConnectFlags, connectCommand, connectOptionsOf, groupOption, readConnectors } from './connect-flags.ts';
 
 type UntilSignal = (task: (signal: AbortSignal) => Promise<void>) => Promise<void>;
 
@@ -13,7 +14,7 @@ type UntilSignal = (task: (signal: AbortSignal) => Promise<void>) => Promise<voi
 const silentPolls = 20;
 
 export function addConnectRepairCommands(connect: Command, untilSignal: UntilSignal): void {
-  withConnectFlags(connect.command('verify <file...>'))
+  connectCommand(connect, 'verify <file...>')
     .description(
       "compare a source's tables with their topics, or a sink's topics with its tables, and print the keys that differ",
     )
@@ -24,7 +25,7 @@ export function addConnectRepairCommands(connect: Command, untilSignal: UntilSig
       ).argParser(duration(0, 1)),
     )
     .action((files: readonly string[], flags: VerifyFlags) => untilSignal((signal) => verify(files, flags, signal)));
-  clientCommand(connect.command('snapshot <name> <table>'))
+  clientCommand(connect, 'snapshot <name> <table>')
     .description(
       'make a running source connector copy one table again, and delete the keys that are no longer in the table',
     )
@@ -36,7 +37,7 @@ export function addConnectRepairCommands(connect: Command, untilSignal: UntilSig
     .action((name: string, table: string, flags: SnapshotFlags) =>
       untilSignal((signal) => snapshot(name, table, flags, signal)),
     );
-  clientCommand(connect.command('rebuild <sink> <topic>'))
+  clientCommand(connect, 'rebuild <sink> <topic>')
     .description(
       'empty one table of an sql-sink, and refill it from a new copy of the source table, with the current column types',
     )
@@ -77,8 +78,7 @@ async function verify(files: readonly string[], flags: VerifyFlags, signal: Abor
   const results = [];
   for (const config of configs) {
     const name = config['name'] ?? '';
-    const output = progressOutput();
-    const progress = output.isTerminal ? startProgress(name, output, () => performance.now()) : undefined;
+    const progress = progressOutput().isTerminal ? startProgress(name) : undefined;
     const progressed = (count: number): void => progress?.add(count, 0);
     const verdict = await verifyConnector(config, { ...options, signal, waitMs: flags.wait, progressed }).finally(() =>
       progress?.finish(),
@@ -161,8 +161,7 @@ interface CopyProgress {
 }
 
 function copyProgress(source: string, table: string): CopyProgress {
-  const output = progressOutput();
-  let progress: ReturnType<typeof startProgress> | undefined;
+  let progress: Progress | undefined;
   let polls = 0;
   let shown = 0;
   return {
@@ -171,7 +170,7 @@ function copyProgress(source: string, table: string): CopyProgress {
         notice(
           `${source} has not begun: it is not running, is behind the log of its database, waits for a transaction that has written the table, or still copies another table. The request stays stored if you stop waiting.`,
         );
-      if (output.isTerminal) progress ??= startProgress(table, output, () => performance.now());
+      if (progressOutput().isTerminal) progress ??= startProgress(table);
       progress?.add((now?.copied ?? shown) - shown, 0);
       shown = now?.copied ?? shown;
     },

@@ -28,11 +28,13 @@ const changes = {
 
 export function addConnectRestCommands(connect: Command): void {
   const add = (usage: string, description: string): Command =>
-    clientCommand(connect.command(usage).description(description)).addOption(
-      new Option('--url <url>', "the URL of a worker's REST API")
-        .default('http://127.0.0.1:8083')
-        .env('OTTLA_CONNECT_URL'),
-    );
+    clientCommand(connect, usage)
+      .description(description)
+      .addOption(
+        new Option('--url <url>', "the URL of a worker's REST API")
+          .default('http://127.0.0.1:8083')
+          .env('OTTLA_CONNECT_URL'),
+      );
   add('apply <file...>', 'create or update connectors on the workers from the given files')
     .alias('create')
     .action(apply);

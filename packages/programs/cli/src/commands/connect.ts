@@ -1,6 +1,7 @@
 /** `ottla connect run`, `check` and `worker`. Connect is loaded only when one of them runs. */
 
 import { readFile } from 'node:fs/promises';
+import { counted } from '@ottla/base';
 import type { ConnectOptions } from '@ottla/connect-worker';
 import { type Command, Option } from 'commander';
 import { explainNamedFile } from '../files/input-file.ts';
@@ -10,13 +11,13 @@ import { duration, wholeNumber } from '../input/typed-values.ts';
 import { notice, printJson, printLines, progressOutput } from '../output/print.ts';
 import { startProgress } from '../output/progress.ts';
 import { UsageError } from '../usage-error.ts';
-import { counted, printOutcome, repeated } from './client-options.ts';
+import { printOutcome, repeated } from './client-options.ts';
 import {
   type ConnectFlags,
+  connectCommand,
   connectOptionsOf,
   memoryBudgetOption,
   readConnectors,
-  withConnectFlags,
 } from './connect-flags.ts';
 import { addConnectRepairCommands } from './connect-repair.ts';
 import { addConnectRestCommands } from './connect-rest.ts';
@@ -35,17 +36,16 @@ interface WorkerFlags extends ConnectFlags {
 /** Milliseconds between two lines of progress, if the output is no terminal. */
 const progressLineMs = 10_000;
 
-/** Adds the commands. */
 export function addConnectCommands(program: Command): void {
   const connect = program
     .command('connect')
     .description('move data between topics and databases, files or object stores');
-  withConnectFlags(connect.command('run <file...>'))
+  connectCommand(connect, 'run <file...>')
     .description('run the connectors defined in YAML, JSON or .properties files; stop with Ctrl-C')
     .option('--reset-offsets', "discard the connectors' saved offsets, and start over")
     .addOption(memoryBudgetOption())
     .action(run);
-  withConnectFlags(connect.command('check <file...>'))
+  connectCommand(connect, 'check <file...>')
     .description("check the connectors' settings and the servers that they use, and report unsupported data")
     .action(check);
   addConnectRepairCommands(connect, untilSignal);
@@ -53,7 +53,7 @@ export function addConnectCommands(program: Command): void {
     const made = new Option(flags, description);
     return made.required ? made.env(`OTTLA_CONNECT_${made.name().toUpperCase().replaceAll('-', '_')}`) : made;
   };
-  withConnectFlags(connect.command('worker'))
+  connectCommand(connect, 'worker')
     .description(
       'run a worker that shares connectors with the other workers in its group, and serves the Kafka Connect REST API',
     )
@@ -99,12 +99,11 @@ async function run(files: readonly string[], flags: ConnectFlags & { readonly re
   const { runConnectors } = await import('@ottla/connect-worker');
   const options = await connectOptionsOf(flags, files);
   const label = configs.map((config) => config['name']).join(', ');
-  const output = progressOutput();
-  const progress = startProgress(label, output, () => performance.now());
+  const progress = startProgress(label);
   const total = { records: 0, bytes: 0, skipped: 0 };
   let shown = 0;
   const timer = setInterval(() => {
-    if (!output.isTerminal && total.records > shown) progress.finish();
+    if (!progressOutput().isTerminal && total.records > shown) progress.finish();
     shown = total.records;
   }, progressLineMs).unref();
   const moved = (records: number, bytes: number, skipped: number): void => {

@@ -1,21 +1,26 @@
 import type { Consumer, TopicPartition } from '@ottla/consumer';
 import { Option } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
+import { recordFormat, recordJson } from '../output/format.ts';
+import type { Decoding } from '../reading/decoding.ts';
 import { UsageError } from '../usage-error.ts';
-import type { RegistryFlags } from './registry-flags.ts';
+import { type RegistryFlags, registryOf } from './registry-flags.ts';
 
-/** The options of `ottla consume`. */
-export interface ConsumeFlags extends RegistryFlags {
+/** The options of the commands that print records. */
+export interface DecodeFlags extends RegistryFlags {
+  readonly isolationLevel: 'read_committed' | 'read_uncommitted';
+  readonly format?: string;
+  readonly decode?: boolean;
+}
+
+export interface ConsumeFlags extends DecodeFlags {
   readonly group?: string;
   readonly partition: readonly number[];
   readonly fromBeginning?: boolean;
   readonly offset?: number | 'earliest' | 'latest';
   readonly time?: string;
-  readonly isolationLevel: 'read_committed' | 'read_uncommitted';
   readonly exitAtEnd?: boolean;
   readonly maxMessages?: number;
-  readonly decode?: boolean;
-  readonly format?: string;
   readonly keySeparator?: string;
 }
 
@@ -39,7 +44,6 @@ export async function chosenPartitions(
   return [...new Set(wanted)].map((partition) => ({ topic, partition }));
 }
 
-/** `--isolation-level`. */
 export function isolationLevelOption(): Option {
   return new Option(
     '--isolation-level <level>',
@@ -47,4 +51,11 @@ export function isolationLevelOption(): Option {
   )
     .choices(['read_committed', 'read_uncommitted'])
     .default('read_committed');
+}
+
+/** Loads the decoders of schemas only for `--decode`. */
+export async function decodingOf(flags: DecodeFlags, formatOf: () => string): Promise<Decoding> {
+  const format = flags.json === true ? 'json' : recordFormat(formatOf());
+  if (flags.decode === true) return (await import('../reading/decoding.ts')).decoding(await registryOf(flags), format);
+  return { format: format === 'json' ? (record) => Buffer.from(recordJson(record)) : format };
 }

@@ -1,8 +1,8 @@
 /** `ottla consume --group`: prints records as a member of a consumer group, and commits the offsets of those that were written. */
 
+import { partitionsText } from '@ottla/base';
 import { Consumer, type ConsumerRecord, type OffsetToCommit } from '@ottla/consumer';
-import type { RecordFormat } from '../output/format.ts';
-import { partitionsText } from '../output/partition-list.ts';
+import type { Bytes, RecordFormat } from '../output/format.ts';
 import { notice } from '../output/print.ts';
 import { stopWithOutput, written } from '../output/standard-streams.ts';
 import { Fault } from '../output/trouble.ts';
@@ -13,12 +13,9 @@ import { UsageError } from '../usage-error.ts';
 import { clientOptionsOf } from './client-options.ts';
 import type { ConsumeFlags } from './consume-flags.ts';
 
-type Bytes = Uint8Array | null;
-
 /** The longest wait of one poll in milliseconds. */
 const pollMs = 250;
 
-/** The maximum number of records in one poll. */
 const pollRecordsMax = 2000;
 
 /** The time limit in milliseconds for a node to respond, and for the end of the membership. */

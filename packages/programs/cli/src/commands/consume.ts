@@ -5,19 +5,22 @@ import { Consumer, LastRecords } from '@ottla/consumer';
 import { type Command, InvalidArgumentError } from 'commander';
 import { timeFrom } from '../input/time.ts';
 import { wholeNumber } from '../input/typed-values.ts';
-import { defaultFormat, type RecordFormat, recordFormat, recordJson } from '../output/format.ts';
+import { type Bytes, defaultFormat, type RecordFormat } from '../output/format.ts';
 import { notice } from '../output/print.ts';
 import { writeOut } from '../output/standard-streams.ts';
 import { Fault } from '../output/trouble.ts';
-import type { Decoding } from '../reading/decoding.ts';
 import { Reading } from '../reading/reading.ts';
 import { UsageError } from '../usage-error.ts';
-import { clientCommand, clientOptionsOf } from './client-options.ts';
-import { type ConsumeFlags, chosenPartitions, collectPartitions, isolationLevelOption } from './consume-flags.ts';
+import { clientOptionsOf } from './client-options.ts';
+import {
+  type ConsumeFlags,
+  chosenPartitions,
+  collectPartitions,
+  decodingOf,
+  isolationLevelOption,
+} from './consume-flags.ts';
 import { consumeAsMember } from './consume-group.ts';
-import { registryOf, withRegistryFlag } from './registry-flags.ts';
-
-type Bytes = Uint8Array | null;
+import { registryCommand } from './registry-flags.ts';
 
 /** The longest wait of one poll in milliseconds. Ctrl-C ends it at once. */
 const pollMs = 250;
@@ -25,11 +28,9 @@ const pollMs = 250;
 /** The time limit in milliseconds for a node to return an offset. */
 const requestTimeoutMs = 10_000;
 
-/** Adds the command. */
 export function addConsumeCommand(program: Command): void {
-  withRegistryFlag(
-    clientCommand(program.command('consume <topic>').description("print a topic's records (default: only new ones)")),
-  )
+  registryCommand(program, 'consume <topic>')
+    .description("print a topic's records (default: only new ones)")
     .option(
       '--group <name>',
       'join this consumer group, share the partitions with its other members, and commit the offsets of printed records',
@@ -67,7 +68,7 @@ export function addConsumeCommand(program: Command): void {
 
 async function consume(topic: string, flags: ConsumeFlags): Promise<void> {
   mustHaveOneStart(flags);
-  const { format, deserializers } = await decodingOf(flags);
+  const { format, deserializers } = await decodingOf(flags, () => formatOf(flags));
   if (flags.group !== undefined) {
     await consumeAsMember(topic, flags, format, deserializers);
     return;
@@ -114,12 +115,6 @@ async function consume(topic: string, flags: ConsumeFlags): Promise<void> {
     process.off('SIGINT', stop);
     await Promise.all([consumer.close(), counter?.close()]);
   }
-}
-
-async function decodingOf(flags: ConsumeFlags): Promise<Decoding> {
-  const format = flags.json === true ? 'json' : recordFormat(formatOf(flags));
-  if (flags.decode === true) return (await import('../reading/decoding.ts')).decoding(await registryOf(flags), format);
-  return { format: format === 'json' ? (record) => Buffer.from(recordJson(record)) : format };
 }
 
 async function printRecords(

@@ -1,8 +1,8 @@
 /** Tells the user of `ottla produce` that the topic did not exist, because its name may be misspelled. */
 
-import { type Logger, nearestName, silentLogger } from '@ottla/base';
+import { counted, type Logger, nearestName, silentLogger } from '@ottla/base';
 import { notice } from '../output/print.ts';
-import { type ClientFlags, counted, withAdmin } from './client-options.ts';
+import { type ClientFlags, withAdmin } from './client-options.ts';
 
 export class CreatedTopic {
   /** The logger of the producer. */

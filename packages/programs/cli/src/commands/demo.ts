@@ -2,7 +2,6 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import { printJson, printLines } from '../output/print.ts';
 
-/** Adds the command. */
 export function addDemoCommand(program: Command): void {
   program
     .command('demo')

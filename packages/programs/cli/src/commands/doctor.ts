@@ -6,15 +6,11 @@ import { printJson, printLines } from '../output/print.ts';
 import { type ClientFlags, clientCommand } from './client-options.ts';
 import { queryServers, serversOf } from './query-servers.ts';
 
-/** Adds the command. */
 export function addDoctorCommand(program: Command): void {
-  clientCommand(
-    program
-      .command('doctor')
-      .description(
-        'check addresses, disks, clocks, limits, the quorum and the replicas; exits with code 1 if there is a problem',
-      ),
-  )
+  clientCommand(program, 'doctor')
+    .description(
+      'check addresses, disks, clocks, limits, the quorum and the replicas; exits with code 1 if there is a problem',
+    )
     .option('--all', 'also list the checks that passed, as --json always does')
     .action(doctor);
 }

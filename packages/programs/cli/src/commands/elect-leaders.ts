@@ -1,21 +1,19 @@
 /** `ottla topic elect-leaders`. */
 
 import type { ElectedPartition, TopicPartition } from '@ottla/admin';
+import { counted } from '@ottla/base';
 import type { Command } from 'commander';
-import { notice } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, counted, printOutcome, withAdmin } from './client-options.ts';
+import { advise, type ClientFlags, clientCommand, printOutcome, withAdmin } from './client-options.ts';
 
 interface ElectFlags extends ClientFlags {
   readonly all?: boolean;
   readonly unclean?: boolean;
 }
 
-/** Adds the command. */
 export function addElectLeaders(topic: Command): void {
-  clientCommand(
-    topic.command('elect-leaders [name...]').description('elect the first replica of each partition as its leader'),
-  )
+  clientCommand(topic, 'elect-leaders [name...]')
+    .description('elect the first replica of each partition as its leader')
     .option('--all', 'elect leaders for all topics')
     .option(
       '--unclean',
@@ -46,6 +44,5 @@ function report(flags: ClientFlags, elected: readonly ElectedPartition[]): void 
   printOutcome(flags, `${counted(count, 'partition')} ${count === 1 ? 'has' : 'have'} the requested leader`, {
     partitions: elected,
   });
-  if (flags.json === true) return;
-  for (const { refusedBecause = '' } of refused) notice(refusedBecause);
+  for (const { refusedBecause = '' } of refused) advise(flags, refusedBecause);
 }

@@ -9,27 +9,25 @@ import type { Command } from 'commander';
 import { comparedKeysMax } from '../limits.ts';
 import { ageText, remainingText } from '../output/duration-text.ts';
 import { jsonField } from '../output/format.ts';
-import { printLines } from '../output/print.ts';
 import { shortValue } from '../output/value.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, print, printOutcome, staleOption } from './client-options.ts';
+import { type ClientFlags, clientCommand, printList, printOutcome, staleOption } from './client-options.ts';
 import { withCoordination } from './with-coordination.ts';
 
 /** Waiting candidates of each election in the output; a server returns no more. */
 const waitingMax = 99;
 
-/** Adds the commands for locks. */
 export function addLockCommands(program: Command): void {
   const lock = program.command('lock').description("show who holds your applications' locks, or release a lock");
   listCommand(lock, 'show who holds each lock, for how long, and how many are waiting').action(
     (prefix: string | undefined, flags: ListFlags) => list(prefix, flags, true),
   );
-  clientCommand(lock.command('release <name>').description('release a lock that a client holds'))
+  clientCommand(lock, 'release <name>')
+    .description('release a lock that a client holds')
     .option('--force', 'confirm the release; the holder is not notified, and may keep acting as if it held the lock')
     .action(release);
 }
 
-/** Adds the commands for elections. */
 export function addElectionCommands(program: Command): void {
   const election = program.command('election').description("show the leaders of your applications' elections");
   listCommand(election, 'show who leads each election, for how long, and how many are waiting').action(
@@ -43,13 +41,8 @@ interface ListFlags extends ClientFlags {
 }
 
 function listCommand(parent: Command, description: string): Command {
-  const command = parent.command('list [prefix]').description(`${description}; [prefix] filters by name`);
-  return staleOption(clientCommand(command)).option('--waiting', 'also list the waiting candidates, in queue order');
-}
-
-interface Row {
-  readonly election: ElectionInfo;
-  readonly candidate: CandidateInfo;
+  const command = clientCommand(parent, 'list [prefix]').description(`${description}; [prefix] filters by name`);
+  return staleOption(command).option('--waiting', 'also list the waiting candidates, in queue order');
 }
 
 async function list(prefix: string | undefined, flags: ListFlags, lock: boolean): Promise<void> {
@@ -60,15 +53,11 @@ async function list(prefix: string | undefined, flags: ListFlags, lock: boolean)
     printOutcome(flags, '', found.map(electionJson));
     return;
   }
-  if (found.length === 0) {
-    const begins = prefix === undefined || prefix === '' ? '' : ` with the prefix ${prefix}`;
-    printLines(`there are no ${lock ? 'locks' : 'elections'}${begins}`);
-    return;
-  }
+  const begins = prefix === undefined || prefix === '' ? '' : ` with the prefix ${prefix}`;
   const rows = found.flatMap((election) =>
-    [election.leader, ...election.waiting].map((candidate): Row => ({ election, candidate })),
+    [election.leader, ...election.waiting].map((candidate) => ({ election, candidate })),
   );
-  print(flags, rows, {
+  printList(flags, rows, `there are no ${lock ? 'locks' : 'elections'}${begins}`, {
     [lock ? 'lock' : 'election']: ({ election }) => election.name,
     [lock ? 'holder' : 'leader']: ({ candidate }) =>
       `${candidate.leads === undefined ? '(waiting) ' : ''}${candidate.session.owner}`,
@@ -88,11 +77,7 @@ function candidateJson({ value, ...candidate }: CandidateInfo): object {
   return { ...candidate, ...jsonField('value', value) };
 }
 
-interface ReleaseFlags extends ClientFlags {
-  readonly force?: boolean;
-}
-
-async function release(name: string, flags: ReleaseFlags): Promise<void> {
+async function release(name: string, flags: ClientFlags & { readonly force?: boolean }): Promise<void> {
   if (name === '') throw new UsageError('the name of the lock is empty; "ottla lock list" shows the names');
   await withCoordination(flags, async (coordination) => {
     const lock = await lockNamed(coordination, name);

@@ -2,7 +2,7 @@
 
 import type { Admin } from '@ottla/admin';
 import { counted, nodesText, partitionsByTopicText } from '@ottla/base';
-import { notice } from '../output/print.ts';
+import { advise } from './client-options.ts';
 import { type MoveFlags, withProgress } from './moves.ts';
 
 export interface Reduction {
@@ -64,7 +64,7 @@ export async function reduceReplicas(
       { name: 'cordoned.log.dirs', operation: 'set', value: '*' },
     ]);
   for (const { topic, to, minInsyncReplicas } of reductions) {
-    if (flags.json !== true) notice(`reducing topic ${topic} to ${counted(to, 'replica')}`);
+    advise(flags, `reducing topic ${topic} to ${counted(to, 'replica')}`);
     // The config comes first, because a repeated command skips a reduced topic. A value of 1 would count as the user's choice, and
     // `ottla doctor` would not warn about it when the topic has three replicas again.
     if (minInsyncReplicas !== undefined)

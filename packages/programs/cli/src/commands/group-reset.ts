@@ -3,6 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { type Admin, type OffsetReset, OffsetResetError, type ResetTopic } from '@ottla/admin';
+import { counted } from '@ottla/base';
 import { type Command, InvalidArgumentError } from 'commander';
 import { explainNamedFile } from '../files/input-file.ts';
 import { homePath } from '../input/home-path.ts';
@@ -11,15 +12,7 @@ import { timeFrom } from '../input/time.ts';
 import { wholeNumber } from '../input/typed-values.ts';
 import { notice } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import {
-  type ClientFlags,
-  clientCommand,
-  counted,
-  print,
-  printOutcome,
-  repeated,
-  withAdmin,
-} from './client-options.ts';
+import { type ClientFlags, clientCommand, print, printOutcome, repeated, withAdmin } from './client-options.ts';
 import { missingGroup } from './missing-group.ts';
 
 interface ResetFlags extends ClientFlags {
@@ -31,13 +24,9 @@ interface ResetFlags extends ClientFlags {
   readonly execute?: boolean;
 }
 
-/** Adds the command. */
 export function addResetCommand(group: Command): void {
-  clientCommand(
-    group
-      .command('reset-offsets <group>')
-      .description('preview new offsets for a group, and set them with --execute; the group must have no members'),
-  )
+  clientCommand(group, 'reset-offsets <group>')
+    .description('preview new offsets for a group, and set them with --execute; the group must have no members')
     .option(
       '--topic <name>',
       "reset only this topic, or only some partitions, as in orders:0,2; may be repeated (default: all of the group's topics)",

@@ -1,40 +1,34 @@
 /** `ottla group list, describe, delete, reset-offsets`: consumer groups and their committed offsets. */
 
 import type { GroupDescription, GroupOffset } from '@ottla/admin';
-import { partitionsByTopicText } from '@ottla/base';
+import { counted, partitionsByTopicText } from '@ottla/base';
 import type { Command } from 'commander';
 import { durationText } from '../output/duration-text.ts';
-import { notice, printLines } from '../output/print.ts';
-import { type ClientFlags, clientCommand, counted, print, printOutcome, withAdmin } from './client-options.ts';
+import { notice } from '../output/print.ts';
+import { knownOrDash } from '../output/table.ts';
+import { type ClientFlags, clientCommand, print, printList, printOutcome, withAdmin } from './client-options.ts';
 import { forEachName, reportFailure } from './each-name.ts';
 import { addResetCommand } from './group-reset.ts';
 import { findGroup, isMissingGroup, missingGroup } from './missing-group.ts';
 
-/** Adds the commands. */
 export function addGroupCommands(program: Command): void {
   const group = program
     .command('group')
     .description('manage consumer groups, and show their members, committed offsets and lag');
-  clientCommand(group.command('list').description('list all consumer groups')).action(list);
-  clientCommand(
-    group.command('describe <group...>').description('show members, committed offsets and the lag of each partition'),
-  ).action(describe);
-  clientCommand(
-    group
-      .command('delete <group...>')
-      .description('delete groups and their committed offsets; the groups must have no members'),
-  ).action(remove);
+  clientCommand(group, 'list').description('list all consumer groups').action(list);
+  clientCommand(group, 'describe <group...>')
+    .description('show members, committed offsets and the lag of each partition')
+    .action(describe);
+  clientCommand(group, 'delete <group...>')
+    .description('delete groups and their committed offsets; the groups must have no members')
+    .action(remove);
   addResetCommand(group);
 }
 
 async function list(flags: ClientFlags): Promise<void> {
   const { groups, incompleteBecause } = await withAdmin(flags, (admin) => admin.listGroups());
   if (incompleteBecause !== undefined) reportFailure(new Error(`some groups are missing: ${incompleteBecause}`), flags);
-  if (groups.length === 0 && flags.json !== true) {
-    printLines('there are no consumer groups');
-    return;
-  }
-  print(flags, groups, {
+  printList(flags, groups, 'there are no consumer groups', {
     group: ({ groupId }) => groupId,
     state: ({ state }) => state,
     type: ({ protocolType }) => (protocolType === '' ? 'offsets only' : protocolType),
@@ -90,10 +84,6 @@ function describeOne(flags: ClientFlags, group: GroupDescription): void {
     notice(
       `the committed offset is beyond the end in ${partitionsByTopicText(ahead)}, as after a restore or a loss of records. The group may skip new records up to that offset; correct it with "ottla group reset-offsets"`,
     );
-}
-
-function knownOrDash(value: number): number | string {
-  return value < 0 ? '-' : value;
 }
 
 async function remove(names: readonly string[], flags: ClientFlags): Promise<void> {

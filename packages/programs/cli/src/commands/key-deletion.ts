@@ -1,4 +1,5 @@
 /** Deletes keys. Without `--force`, keys of running clients are not deleted. */
+import { counted } from '@ottla/base';
 import {
   type Condition,
   type Coordination,
@@ -7,7 +8,6 @@ import {
   type TransactionResult,
 } from '@ottla/coordination';
 import { keysPerDeletion } from '../limits.ts';
-import { counted } from './client-options.ts';
 import { missingKey } from './missing-key.ts';
 
 /** Deletes one key. Fails if it does not exist, or if it belongs to a session and `force` is false. */
@@ -18,7 +18,7 @@ export async function deleteOne(coordination: Coordination, path: string, force:
     otherwise: [{ kind: 'get', path }],
   });
   const [result] = results;
-  if (!held) throw await ownedError(coordination, [path], result?.key?.sessionId ?? 0);
+  if (!held) throw await ownedError(coordination, { path, sessionId: result?.key?.sessionId ?? 0 }, 0);
   if (result?.previous === undefined) throw await missingKey(coordination, path);
 }
 
@@ -28,18 +28,10 @@ export async function deleteOne(coordination: Coordination, path: string, force:
  */
 export async function deleteBelow(coordination: Coordination, prefix: string, force: boolean): Promise<number> {
   if (force) return coordination.deletePrefix(prefix);
-  const owned: Key[] = [];
-  const paths: string[] = [];
-  for await (const key of coordination.list(prefix, { keysOnly: true })) {
-    paths.push(key.path);
-    if (key.sessionId !== 0) owned.push(key);
-  }
-  if (owned.length > 0)
-    throw await ownedError(
-      coordination,
-      owned.map(({ path }) => path),
-      owned[0]?.sessionId ?? 0,
-    );
+  const keys = await Array.fromAsync(coordination.list(prefix, { keysOnly: true }));
+  const paths = keys.map(({ path }) => path);
+  const [owned, ...moreOwned] = keys.filter(({ sessionId }) => sessionId !== 0);
+  if (owned !== undefined) throw await ownedError(coordination, owned, moreOwned.length);
   let deleted = 0;
   for (let at = 0, count = keysPerDeletion; at < paths.length;) {
     const some = paths.slice(at, at + count);
@@ -82,14 +74,14 @@ function hasNoSession({ path }: Pick<Key, 'path'>): Condition {
 
 async function ownedError(
   coordination: Coordination,
-  [first = '', ...others]: readonly string[],
-  sessionId: number,
+  { path, sessionId }: Pick<Key, 'path' | 'sessionId'>,
+  others: number,
 ): Promise<Error> {
   // Without the session, the error contains only the id.
   const session = await coordination.findSession(sessionId).catch(() => undefined);
   const owner = session === undefined ? '' : ` of ${session.owner}`;
-  const more = others.length === 0 ? '' : ` (${counted(others.length, 'more key')} belong to sessions too)`;
+  const more = others === 0 ? '' : ` (${counted(others, 'more key')} belong to sessions too)`;
   return new Error(
-    `${first} belongs to session ${sessionId}${owner}, which would lose it${more}; nothing was deleted. Add --force to delete it all the same`,
+    `${path} belongs to session ${sessionId}${owner}, which would lose it${more}; nothing was deleted. Add --force to delete it all the same`,
   );
 }

@@ -1,7 +1,7 @@
 /** `ottla key watch`: prints changes of keys until Ctrl-C. */
 
-import { printable } from '@ottla/base';
-import { Coordination, type KeyChange } from '@ottla/coordination';
+import { counted, printable } from '@ottla/base';
+import type { KeyChange } from '@ottla/coordination';
 import type { Command } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
 import { jsonField } from '../output/format.ts';
@@ -9,20 +9,17 @@ import { jsonText, notice } from '../output/print.ts';
 import { writeOut } from '../output/standard-streams.ts';
 import { shortValue } from '../output/value.ts';
 import { KnownKeys } from '../reading/known-keys.ts';
-import { type ClientFlags, clientCommand, clientOptionsOf, counted } from './client-options.ts';
+import { type ClientFlags, clientCommand } from './client-options.ts';
+import { withCoordination } from './with-coordination.ts';
 
 interface WatchFlags extends ClientFlags {
   readonly fromBeginning?: boolean;
   readonly maxChanges?: number;
 }
 
-/** Adds the command. */
 export function addKeyWatchCommand(key: Command): void {
-  clientCommand(
-    key
-      .command('watch [prefix...]')
-      .description('print every change to the keys with this prefix (default: all keys); stop with Ctrl-C'),
-  )
+  clientCommand(key, 'watch [prefix...]')
+    .description('print every change to the keys with this prefix (default: all keys); stop with Ctrl-C')
     .option('--from-beginning', 'print the existing keys first')
     .option('--max-changes <count>', 'stop after this many changes', wholeNumber(1))
     .action(watch);
@@ -32,13 +29,10 @@ async function watch(prefixes: readonly string[], flags: WatchFlags): Promise<vo
   const stopped = new AbortController();
   const stop = (): void => stopped.abort();
   process.once('SIGINT', stop);
-  const coordination = new Coordination(clientOptionsOf(flags));
   const known = new KnownKeys(flags.fromBeginning === true);
   let left = flags.maxChanges ?? Infinity;
   let isFirst = true;
-  try {
-    // The watch would wait for a cluster that is not running. This request fails immediately.
-    await coordination.nodes();
+  await withCoordination(flags, async (coordination) => {
     const watched = prefixes.length === 0 ? ['/'] : prefixes;
     for await (const event of coordination.watch({ prefixes: watched, signal: stopped.signal })) {
       const changes = known.changesOf(event).slice(0, left);
@@ -50,10 +44,7 @@ async function watch(prefixes: readonly string[], flags: WatchFlags): Promise<vo
       left -= changes.length;
       if (left <= 0) break;
     }
-  } finally {
-    process.off('SIGINT', stop);
-    await coordination.close();
-  }
+  }).finally(() => process.off('SIGINT', stop));
 }
 
 /** `put /config/greeting  revision 12  hello`. */

@@ -3,59 +3,58 @@
  * themselves.
  */
 
+import { counted } from '@ottla/base';
 import type { Coordination, Key } from '@ottla/coordination';
 import type { Command } from 'commander';
+import { readUpTo } from '../files/input-file.ts';
 import { replaceFile } from '../files/replace-file.ts';
 import { homePath } from '../input/home-path.ts';
 import { wholeNumber } from '../input/typed-values.ts';
-import { valueFrom } from '../input/value-input.ts';
+import { keyValueBytesMax } from '../limits.ts';
 import { jsonField } from '../output/format.ts';
-import { jsonText, printLines } from '../output/print.ts';
+import { jsonText, notice, printLines } from '../output/print.ts';
 import { writeOut } from '../output/standard-streams.ts';
 import { table } from '../output/table.ts';
 import { isPlainText, shortValue } from '../output/value.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, counted, printOutcome } from './client-options.ts';
+import { type ClientFlags, clientCommand, printOutcome } from './client-options.ts';
 import { deleteBelow, deleteOne } from './key-deletion.ts';
 import { addKeyWatchCommand } from './key-watch.ts';
 import { missingKey } from './missing-key.ts';
 import { withCoordination } from './with-coordination.ts';
 
-/** Adds the commands. */
 export function addKeyCommands(program: Command): void {
   const key = program
     .command('key')
     .description(
       'read, write, list, delete and watch coordination keys, such as /config/greeting, which hold small values',
     );
-  clientCommand(key.command('get <path>').description('print the value of a key, byte for byte'))
+  clientCommand(key, 'get <path>')
+    .description('print the value of a key, byte for byte')
     .option('--output <file>', 'write the value to this file; use - to force standard output, even on a terminal')
     .action(get);
-  clientCommand(
-    key.command('put <path> [value]').description('write a key; if you omit the value, it is read from standard input'),
-  )
+  clientCommand(key, 'put <path> [value]')
+    .description('write a key; if you omit the value, it is read from standard input')
     .option('--file <path>', 'read the value from this file')
     .option('--if-absent', 'write only if the key does not exist')
     .option('--if-revision <number>', 'write only if the key was last written at this revision', wholeNumber(1))
     .addHelpText('after', '\nPut -- before a value that starts with a dash, as in: ottla key put /offset -- -5')
     .action(put);
-  clientCommand(key.command('list [prefix]').description('show the keys with this prefix (default: all keys)'))
+  clientCommand(key, 'list [prefix]')
+    .description('show the keys with this prefix (default: all keys)')
     .option('--keys-only', 'omit the values')
     .option('--count', 'print only the number of keys')
     .option('--limit <count>', 'stop after this many keys', wholeNumber(1))
     .action(list);
-  clientCommand(key.command('delete <path...>').description('delete keys'))
+  clientCommand(key, 'delete <path...>')
+    .description('delete keys')
     .option('--prefix', 'delete all keys with this prefix; /jobs/ means all keys below /jobs')
     .option('--force', "also delete keys that belong to a running client's session")
     .action(remove);
   addKeyWatchCommand(key);
 }
 
-interface GetFlags extends ClientFlags {
-  readonly output?: string;
-}
-
-async function get(path: string, flags: GetFlags): Promise<void> {
+async function get(path: string, flags: ClientFlags & { readonly output?: string }): Promise<void> {
   const key = await withCoordination(flags, async (coordination) => {
     return (await coordination.get(path)) ?? Promise.reject(await missingKey(coordination, path));
   });
@@ -87,12 +86,24 @@ async function put(path: string, text: string | undefined, flags: PutFlags): Pro
   if (flags.ifAbsent === true && flags.ifRevision !== undefined)
     throw new UsageError('--if-absent and --if-revision exclude each other; give one of them');
   const file = flags.file === undefined ? undefined : homePath('--file', flags.file);
-  const value = await valueFrom({ text, file });
+  const value = await valueFrom(text, file);
   const key = await withCoordination(flags, (coordination) => write(coordination, path, value, flags));
   const { version, createRevision, modRevision, sessionId } = key;
   const stays = sessionId === 0 ? '' : `; it still ends with session ${sessionId}`;
   const done = `${version === 1 ? 'created' : 'wrote'} ${path}: ${counted(value.byteLength, 'byte')}, revision ${modRevision}${stays}`;
   printOutcome(flags, done, { path, bytes: value.byteLength, version, createRevision, modRevision, sessionId });
+}
+
+/** The value, byte for byte: from the command line, a file, or else standard input. */
+async function valueFrom(text: string | undefined, file: string | undefined): Promise<Uint8Array> {
+  if (text !== undefined && file !== undefined)
+    throw new UsageError('the value is given twice, on the command line and with --file; give one of them');
+  if ((text ?? file) === undefined && process.stdin.isTTY) notice('type the value; Ctrl-D on an empty line ends');
+  const value = text === undefined ? await readUpTo(file, keyValueBytesMax) : Buffer.from(text, 'utf8');
+  if (value.byteLength <= keyValueBytesMax) return value;
+  throw new UsageError(
+    `the value has more than ${keyValueBytesMax} bytes, the most that a key can have; nothing was written. Keep it elsewhere, and its address in the key`,
+  );
 }
 
 /** A key of a session remains in that session. Otherwise a service would remain registered after its end. */
@@ -173,7 +184,6 @@ async function listTable(coordination: Coordination, prefix: string, flags: List
   if (isFirst) printLines(prefix === '/' ? 'there are no keys' : `no key begins with ${prefix}`);
 }
 
-/** A key as JSON. */
 function keyJson({ value, ...key }: Key): object {
   return { ...key, ...jsonField('value', value) };
 }

@@ -6,7 +6,6 @@ import { anchorOf, linkedTopic, readTopics, type Topic, topicsNamed } from '../m
 import { notice, printJson, printLines, printTable } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
 
-/** Adds the command. */
 export function addManualCommand(program: Command): void {
   program
     .command('manual')

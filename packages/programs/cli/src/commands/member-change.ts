@@ -3,10 +3,10 @@
  * goes to standard error.
  */
 
-import { type Admin, isTransient, type MemberChange } from '@ottla/admin';
+import { type Admin, type ClusterHealth, isTransient, type MemberChange } from '@ottla/admin';
 import { retry } from '@ottla/base';
 import { defaultClientPlatform } from '@ottla/client-core';
-import { notice, noticeInterruption } from '../output/print.ts';
+import { exitAtInterrupt, notice } from '../output/print.ts';
 import { isThrough, progressLine } from './member-progress.ts';
 
 export interface ChangeOptions {
@@ -24,12 +24,8 @@ export async function changeUntilDone(
   change: Required<MemberChange>,
   { timeoutMs, showsProgress }: ChangeOptions,
 ): Promise<void> {
-  const interrupted = (): void => {
-    noticeInterruption(afterInterruption(change));
-    process.exit(130);
-  };
-  process.once('SIGINT', interrupted);
-  const progress = showsProgress ? new ChangeProgress(admin, change) : undefined;
+  const stopListening = exitAtInterrupt(() => afterInterruption(change));
+  const progress = showsProgress ? pollProgress(admin, change) : undefined;
   const shouldRetry = (error: unknown, attempt: number): boolean =>
     isTransient(error) || (attempt > 1 && isNoMember(error));
   try {
@@ -37,8 +33,8 @@ export async function changeUntilDone(
       if (attempt === 1 || !(await isInEffect(admin, change))) await admin.changeMembers(change);
     });
   } finally {
-    progress?.end();
-    process.off('SIGINT', interrupted);
+    clearInterval(progress);
+    stopListening();
   }
 }
 
@@ -60,36 +56,14 @@ function afterInterruption({ add }: Required<MemberChange>): string {
 }
 
 /** Polls the progress of the new members, and prints it when it has changed. */
-class ChangeProgress {
-  readonly #admin: Admin;
-  readonly #newMembers: readonly number[];
-  readonly #timer: NodeJS.Timeout;
-  #lastLine = '';
-
-  constructor(admin: Admin, { add }: Required<MemberChange>) {
-    this.#admin = admin;
-    this.#newMembers = add.map(({ id }) => id);
-    this.#timer = setInterval(() => void this.#check(), progressEveryMs);
-  }
-
-  end(): void {
-    clearInterval(this.#timer);
-  }
-
-  async #check(): Promise<void> {
-    try {
-      const { quorum } = await this.#admin.describeQuorum();
-      this.#notify(
-        quorum === undefined ? 'the metadata has no leader at the moment' : progressLine(this.#newMembers, quorum),
-      );
-    } catch {
-      // This is only the progress. If the change itself fails, its own request reports that.
-    }
-  }
-
-  #notify(line: string): void {
-    if (line === this.#lastLine) return;
-    this.#lastLine = line;
-    notice(line);
-  }
+function pollProgress(admin: Admin, { add }: Required<MemberChange>): NodeJS.Timeout {
+  const newMembers = add.map(({ id }) => id);
+  let lastLine = '';
+  const show = ({ quorum }: ClusterHealth): void => {
+    const line = quorum === undefined ? 'the metadata has no leader at the moment' : progressLine(newMembers, quorum);
+    if (line !== lastLine) notice(line);
+    lastLine = line;
+  };
+  // This is only the progress. If the change itself fails, its own request reports that.
+  return setInterval(() => void admin.describeQuorum().then(show, () => undefined), progressEveryMs);
 }

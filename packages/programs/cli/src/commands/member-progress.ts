@@ -1,6 +1,5 @@
 /** Texts about a membership change: the parts that are in effect already, and the progress of the others. Pure. */
 import type { MemberChange, QuorumMember, QuorumView } from '@ottla/admin';
-import { lagOf } from './member-lag.ts';
 
 /** The part of a change that is not in effect yet, and one sentence for each part that is. */
 export interface LeftToDo {
@@ -54,4 +53,9 @@ function silenceOf({ silentMs = 0 }: QuorumMember): string {
   const seconds = Math.floor(silentMs / 1000);
   if (seconds < 2) return '';
   return `, no contact for ${seconds < 5 ? seconds : seconds - (seconds % 5)} s`;
+}
+
+/** The number of entries by which a member is behind the commit index; undefined if unknown. */
+export function lagOf({ lastPosition }: QuorumMember, committedPosition: number): number | undefined {
+  return lastPosition === undefined ? undefined : Math.max(0, committedPosition - lastPosition);
 }

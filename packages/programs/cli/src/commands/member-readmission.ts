@@ -5,17 +5,15 @@
  */
 
 import type { Admin, QuorumMember } from '@ottla/admin';
-import { messageOf, retry } from '@ottla/base';
+import { messageOf, partitionsByTopicText, retry } from '@ottla/base';
 import { defaultClientPlatform, wait } from '@ottla/client-core';
 import { readmissionRetryMs, voterContactsMin, voterSilenceMsMin } from '../limits.ts';
-import { completeOf, partitionsByTopicText } from '../output/partition-list.ts';
-import { notice } from '../output/print.ts';
+import { completeOf } from '../output/partition-list.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, withAdmin } from './client-options.ts';
-import { unregisterWhenFenced } from './fenced-broker.ts';
+import { advise, type ClientFlags, withAdmin } from './client-options.ts';
 import { changeUntilDone } from './member-change.ts';
 import { quorumOf } from './query-servers.ts';
-import { furtherBrokersOf } from './whole-host.ts';
+import { furtherBrokersOf, unregisterWhenFenced } from './whole-host.ts';
 
 export interface ReadmitFlags extends ClientFlags {
   readonly timeout: number;
@@ -39,7 +37,7 @@ export async function readmit(flags: ReadmitFlags, id: number, given: string | u
     if (member !== undefined && member.role !== 'outgoing' && !hasContact)
       await changeUntilDone(admin, { add: [], remove: [id] }, options);
     const resume = `\`ottla cluster members readmit ${id}@${address}\` continues`;
-    notify(flags, `node ${id} has no vote now; waiting until it runs with an empty data directory (${resume})`);
+    advise(flags, `node ${id} has no vote now; waiting until it runs with an empty data directory (${resume})`);
     await addWhenStarted(admin, { id, address }, { flags, endMs, resume });
   });
   return `node ${id} votes again, with its new data directory`;
@@ -49,7 +47,7 @@ export async function readmit(flags: ReadmitFlags, id: number, given: string | u
 async function memberOf(flags: ClientFlags, id: number, endMs: number): Promise<QuorumMember | undefined> {
   const shouldRetry = (error: unknown, attempt: number): boolean => {
     if (error instanceof UsageError) return false;
-    if (attempt === 1) notify(flags, `waiting for the metadata leader: ${messageOf(error)}`);
+    if (attempt === 1) advise(flags, `waiting for the metadata leader: ${messageOf(error)}`);
     return true;
   };
   const options = { shouldRetry, pauseMs: readmissionRetryMs, timeoutMs: endMs - performance.now() };
@@ -117,13 +115,9 @@ async function addWhenStarted(
         throw new Error(`Node ${node.id} has no vote until ${resume}. The last attempt to add it: ${reason}`, {
           cause: error,
         });
-      if (reason !== reported) notify(flags, reason);
+      if (reason !== reported) advise(flags, reason);
       reported = reason;
     }
     await wait(defaultClientPlatform().timers, readmissionRetryMs);
   }
-}
-
-function notify({ json }: ClientFlags, line: string): void {
-  if (json !== true) notice(line);
 }

@@ -40,7 +40,7 @@ export function addMirrorCommands(program: Command): void {
     .command('mirror')
     .description('copy topics from Kafka or another Ottla cluster, preserving their offsets');
   const command = (usage: string, description: string): Command =>
-    clientCommand(mirror.command(usage).description(description));
+    clientCommand(mirror, usage).description(description);
   withMirrorFlags(command('check', 'show what a mirror would and would not copy, without changing anything'))
     .addOption(failOnOption('exit with code 1 if there is a finding of this level or worse').default('problem'))
     .action(check);

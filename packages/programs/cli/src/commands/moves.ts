@@ -10,12 +10,12 @@ import {
   type OngoingReassignment,
   type ProposedMove,
 } from '@ottla/admin';
-import { messageOf, nodesText } from '@ottla/base';
+import { counted, messageOf, nodesText } from '@ottla/base';
 import type { Command } from 'commander';
 import { size } from '../input/typed-values.ts';
 import { interruptedMsMax } from '../limits.ts';
 import { notice, noticeInterruption } from '../output/print.ts';
-import { type ClientFlags, counted, print, printOutcome, withAdmin } from './client-options.ts';
+import { advise, type ClientFlags, print, printOutcome, withAdmin } from './client-options.ts';
 
 export interface MoveFlags extends ClientFlags {
   readonly execute?: boolean;
@@ -31,7 +31,6 @@ export interface HostFlags extends MoveFlags {
 const throttleRemains =
   'the throttle remains until the command is repeated, or until "ottla cluster moves --cancel" cancels all moves';
 
-/** The option that limits the moves. */
 export function addThrottle(command: Command): Command {
   return command.option(
     '--throttle <bytes>',
@@ -73,7 +72,7 @@ function printPlan(flags: ClientFlags, moves: readonly ProposedMove[]): void {
     'replicas now': ({ presentReplicaIds }) => presentReplicaIds.join(','),
     'replicas then': ({ replicaIds }) => replicaIds.join(','),
   });
-  if (flags.json !== true) notice(`${counted(moves.length, 'partition')} to move; --execute moves them`);
+  advise(flags, `${counted(moves.length, 'partition')} to move; --execute moves them`);
 }
 
 /** Runs moves with the throttle of the flags, and prints their events on standard error. Ctrl-C ends the process. */

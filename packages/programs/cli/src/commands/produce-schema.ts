@@ -21,7 +21,7 @@ export interface ProduceSchemaFlags extends RegistryFlags {
   readonly message?: string;
 }
 
-type Plain = ProducerRecord<string | Uint8Array, Uint8Array>;
+export type PlainRecord = ProducerRecord<string | Uint8Array, Uint8Array>;
 
 const serdes = { AVRO: avro, JSON: jsonSchema, PROTOBUF: protobuf };
 
@@ -29,7 +29,7 @@ const serdes = { AVRO: avro, JSON: jsonSchema, PROTOBUF: protobuf };
 export async function recordEncoder(
   topic: string,
   flags: ProduceSchemaFlags,
-): Promise<(record: Plain) => Plain | undefined> {
+): Promise<(record: PlainRecord) => PlainRecord | undefined> {
   const registry = await registryOf(flags);
   const values =
     flags.schema === undefined

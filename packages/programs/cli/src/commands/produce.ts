@@ -4,8 +4,8 @@
  */
 
 import { createReadStream } from 'node:fs';
-import { messageOf } from '@ottla/base';
-import { type CompressionType, Producer, type ProducerRecord } from '@ottla/producer';
+import { counted, messageOf } from '@ottla/base';
+import { type CompressionType, Producer } from '@ottla/producer';
 import { type Command, Option } from 'commander';
 import { inputError, mustBeReadable } from '../files/input-file.ts';
 import { delimiterBytes, documentsOf } from '../input/documents.ts';
@@ -13,14 +13,14 @@ import { pathOption } from '../input/home-path.ts';
 import { type Extract, extractor, nameAndRest } from '../input/pattern.ts';
 import { textInput } from '../input/text-input.ts';
 import { duration, size, wholeNumber, word } from '../input/typed-values.ts';
-import { notice, printJson, progressOutput } from '../output/print.ts';
+import { notice, printJson } from '../output/print.ts';
 import { type Progress, startProgress } from '../output/progress.ts';
 import { Fault } from '../output/trouble.ts';
 import { UsageError } from '../usage-error.ts';
-import { clientCommand, clientOptionsOf, counted, repeated, withAdmin } from './client-options.ts';
+import { clientOptionsOf, repeated, requireRunningCluster } from './client-options.ts';
 import { CreatedTopic } from './created-topic.ts';
-import type { ProduceSchemaFlags } from './produce-schema.ts';
-import { withRegistryFlag } from './registry-flags.ts';
+import type { PlainRecord, ProduceSchemaFlags } from './produce-schema.ts';
+import { registryCommand } from './registry-flags.ts';
 
 interface ProduceFlags extends ProduceSchemaFlags {
   readonly file?: string;
@@ -39,8 +39,6 @@ interface ProduceFlags extends ProduceSchemaFlags {
   readonly raw?: boolean;
 }
 
-type PlainRecord = ProducerRecord<string | Uint8Array, Uint8Array>;
-
 /** Milliseconds between two checks for partitions that cannot be written. */
 const checkMs = 250;
 
@@ -51,13 +49,9 @@ const recordsPerCall = 2000;
 
 const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
 
-/** Adds the command. */
 export function addProduceCommand(program: Command): void {
-  withRegistryFlag(
-    clientCommand(
-      program.command('produce <topic>').description('send lines or documents from standard input to a topic'),
-    ),
-  )
+  registryCommand(program, 'produce <topic>')
+    .description('send lines or documents from standard input to a topic')
     .option('--file <path>', 'read this file instead of standard input', pathOption('--file'))
     .option(
       '--delimiter <text>',
@@ -108,8 +102,7 @@ async function produce(topic: string, flags: ProduceFlags): Promise<void> {
   const toRecord = recordMaker(topic, flags, withoutKey);
   if (flags.message !== undefined && flags.schema === undefined) throw new UsageError('--message needs --schema');
   if (flags.file !== undefined) await mustBeReadable(flags.file);
-  // The producer would wait for a cluster that is not running. This request fails immediately.
-  await withAdmin(flags, (admin) => admin.describeCluster());
+  await requireRunningCluster(flags);
   const delimiter = delimiterBytes(flags.delimiter);
   const hasSchema = (flags.schema ?? flags.keySchema) !== undefined;
   const encode = hasSchema ? await (await import('./produce-schema.ts')).recordEncoder(topic, flags) : undefined;
@@ -124,9 +117,8 @@ async function produce(topic: string, flags: ProduceFlags): Promise<void> {
     lingerMs: flags.lingerMs,
     maxRequestSize: flags.maxRequestSize,
   });
-  const output = progressOutput();
   const quiet = flags.quiet === true || flags.json === true;
-  const progress = quiet ? undefined : startProgress(topic, output, () => performance.now());
+  const progress = quiet ? undefined : startProgress(topic);
   const sending = new Sending(producer, progress);
   const started = performance.now();
   const fault = new Fault(notice, 'written');
@@ -161,7 +153,7 @@ class Sending {
   readonly #producer: Producer<string | Uint8Array, Uint8Array>;
   readonly #progress: Progress | undefined;
   readonly #calls = new Set<Promise<void>>();
-  #unsent: ProducerRecord<string | Uint8Array, Uint8Array>[] = [];
+  #unsent: PlainRecord[] = [];
   #isSendScheduled = false;
   #failure: unknown;
   stored = 0;
@@ -239,7 +231,7 @@ function recordMaker(
   topic: string,
   flags: ProduceFlags,
   withoutKey: { count: number },
-): (document: Uint8Array) => ProducerRecord<string | Uint8Array, Uint8Array> {
+): (document: Uint8Array) => PlainRecord {
   if (flags.key !== undefined && flags.keyPattern !== undefined) {
     throw new UsageError('--key and --key-pattern exclude each other; give one of them');
   }

@@ -8,7 +8,6 @@ import { type ClientFlags, withAdmin } from './client-options.ts';
 
 /** The cluster state of a node, and the result of another request to the same node. */
 export interface Requested<Result> {
-  /** The address of that node. */
   readonly server: string;
   readonly health: ClusterHealth;
   readonly result: Result;
@@ -50,9 +49,13 @@ export function serversBut(leaving: readonly number[], { nodes }: ClusterDescrip
   return staying.map(({ host, port }) => hostAndPort(host, port));
 }
 
+export async function healthOf(flags: ClientFlags): Promise<ClusterHealth> {
+  return (await queryServers(flags, () => Promise.resolve())).health;
+}
+
 /** The quorum as its leader reports it. Throws if there is no leader. */
 export async function quorumOf(flags: ClientFlags): Promise<QuorumView> {
-  const { health } = await queryServers(flags, () => Promise.resolve());
+  const health = await healthOf(flags);
   if (health.quorum === undefined) throw new Error(`no leader of the metadata: ${health.noQuorumBecause ?? ''}`);
   return health.quorum;
 }

@@ -1,25 +1,25 @@
 /** `ottla queue delete, requeue`. */
 import type { QueueDeletion } from '@ottla/admin';
+import { counted } from '@ottla/base';
 import type { Command } from 'commander';
 import { notice, printJson, printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, clientOptionsOf, counted, print, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, clientOptionsOf, print, withAdmin } from './client-options.ts';
 import { forEachName, reportFailure } from './each-name.ts';
 
 interface CleanupFlags extends ClientFlags {
   readonly execute?: boolean;
 }
 
-/** Adds the commands to `ottla queue`. */
 export function addCleanupCommands(queue: Command): void {
-  clientCommand(queue.command('delete [group...]'))
+  clientCommand(queue, 'delete [group...]')
     .description(
       'show what belongs to a queue, and delete its jobs, schedules, dead letters and options with --execute',
     )
     .option('--leftovers', 'choose all queues that still have options, but no topic')
     .option('--execute', 'delete the queues')
     .action(remove);
-  clientCommand(queue.command('requeue <group>'))
+  clientCommand(queue, 'requeue <group>')
     .description(
       'list the delayed jobs that keep expired records on disk, and move them to the end of the topic with --execute',
     )

@@ -11,14 +11,14 @@ import {
   listableJobStates,
   type QueueDescription,
 } from '@ottla/admin';
-import { stringifyWithBigints } from '@ottla/base';
+import { counted, stringifyWithBigints } from '@ottla/base';
 import type { StepInfo } from '@ottla/queue';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
 import { durationText } from '../output/duration-text.ts';
 import { notice, printJson, printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, counted, print, printOutcome, withAdmin } from './client-options.ts';
+import { type ClientFlags, type Columns, clientCommand, print, printOutcome, withAdmin } from './client-options.ts';
 import {
   changeRun,
   detailsOf,
@@ -48,18 +48,22 @@ interface BulkFlags extends JobFlags {
   readonly execute?: boolean;
 }
 
+interface BulkResult {
+  readonly group: string;
+  readonly jobs: number;
+  readonly executed: boolean;
+}
+
 interface ChangeFlags extends JobFlags {
   readonly active?: boolean;
   readonly cleanUp?: boolean;
 }
 
-/** Adds the commands to `ottla queue`. */
 export function addJobCommands(queue: Command): void {
   const command = (name: string, description: string): Command =>
-    clientCommand(queue.command(name).description(description)).option(
-      '--topic <name>',
-      "the queue's topic; required if the group reads several topics",
-    );
+    clientCommand(queue, name)
+      .description(description)
+      .option('--topic <name>', "the queue's topic; required if the group reads several topics");
   command('jobs <group>', 'list jobs, and show when each one ran, or why and until when it is waiting')
     .addOption(stateOption('list the jobs in these states (default: ready, or all with --newest)', listableJobStates))
     .option('--newest', 'start with the job that was added last')
@@ -75,7 +79,8 @@ export function addJobCommands(queue: Command): void {
     'job <group> <id>',
     'show one job, with its steps, failed attempts and stack trace; <id> is a job id such as 0-42, or a customId',
   ).action(show);
-  clientCommand(queue.command('signal <group> <id> <name>').description('send a signal to a job with steps'))
+  clientCommand(queue, 'signal <group> <id> <name>')
+    .description('send a signal to a job with steps')
     .option('--value <json>', 'the value of the signal')
     .option('--id <id>', 'the job gets only the first signal with this id and name, so you can repeat the command')
     .action(signal);
@@ -130,23 +135,21 @@ function withJobs<Result>(
   });
 }
 
-type Columns = Readonly<Record<string, (job: JobDescription) => string>>;
-
 const waitOf = ({ waitsFor, waitsInSteps }: JobDescription): string | undefined =>
   waitsInSteps ?? (waitsFor && jobWaitReasons[waitsFor]);
 
-const waitColumns: Columns = {
+const waitColumns: Columns<JobDescription> = {
   'waits for': (job) => oneLine(waitOf(job) ?? '-'),
   until: ({ until }) => until?.toISOString() ?? '-',
   'last error': ({ error = '-' }) => oneLine(error),
 };
 
-const completedColumns: Columns = {
+const completedColumns: Columns<JobDescription> = {
   completed: ({ finishedAt }) => finishedAt?.toISOString() ?? '-',
   result: ({ result, error = '-' }) => oneLine(result === undefined ? error : stringifyWithBigints(result)),
 };
 
-const timeColumns: Columns = {
+const timeColumns: Columns<JobDescription> = {
   state: ({ state }) => state,
   added: ({ addedAt }) => addedAt?.toISOString() ?? '-',
   started: ({ startedAt }) => startedAt?.toISOString() ?? '-',
@@ -285,12 +288,7 @@ async function promote(group: string, id: string | undefined, flags: BulkFlags):
     if (!executed) return delayed;
     return hasSteps === true ? promoteRuns(group, flags) : admin.promote({ state: 'delayed' });
   });
-  const what = `${counted(jobs, 'job')} of ${group}`;
-  printOutcome(flags, executed ? `promoted ${what}` : `nothing was changed; add --execute to promote ${what}`, {
-    group,
-    jobs,
-    executed,
-  });
+  printBulk(flags, { group, jobs, executed }, ['promote', 'promoted']);
 }
 
 async function drain(group: string, flags: BulkFlags): Promise<void> {
@@ -302,12 +300,7 @@ async function drain(group: string, flags: BulkFlags): Promise<void> {
     if (!executed) return drainedStatesOf(options).reduce((sum, one) => sum + (queue[one] ?? 0), 0);
     return queue.hasSteps === true ? drainRuns(group, flags, options) : admin.drain(options);
   });
-  const what = `${counted(jobs, 'job')} of ${group}`;
-  printOutcome(flags, executed ? `${done} ${what}` : `nothing was changed; add --execute to ${verb} ${what}`, {
-    group,
-    jobs,
-    executed,
-  });
+  printBulk(flags, { group, jobs, executed }, [verb, done]);
 }
 
 async function removeDead(group: string, flags: JobFlags & { readonly execute?: boolean }): Promise<void> {
@@ -315,12 +308,13 @@ async function removeDead(group: string, flags: JobFlags & { readonly execute?: 
   const jobs = await withJobs(group, flags, (admin, { dead }) =>
     executed ? admin.removeDead() : Promise.resolve(dead),
   );
-  const what = `${counted(jobs, 'dead job')} of ${group}`;
-  printOutcome(flags, executed ? `removed ${what}` : `nothing was changed; add --execute to remove ${what}`, {
-    group,
-    jobs,
-    executed,
-  });
+  printBulk(flags, { group, jobs, executed }, ['remove', 'removed'], 'dead job');
+}
+
+function printBulk(flags: JobFlags, result: BulkResult, [verb, done]: readonly [string, string], noun = 'job'): void {
+  const what = `${counted(result.jobs, noun)} of ${result.group}`;
+  const text = result.executed ? `${done} ${what}` : `nothing was changed; add --execute to ${verb} ${what}`;
+  printOutcome(flags, text, result);
 }
 
 async function existing(jobs: JobAdmin, group: string, id: string): Promise<JobDescription> {

@@ -19,9 +19,8 @@ interface SetFlags extends UseFlags, Pick<QueueOptions, StoredOptionName> {
 
 const keepForms = 'an age such as 7d, a count such as 1000, both as 7d,1000, or off';
 
-/** Adds the command to `ottla queue`. */
 export function addSetCommand(queue: Command): void {
-  const command = clientCommand(queue.command('set <group>'))
+  const command = clientCommand(queue, 'set <group>')
     .description('change the options of a queue while it runs; a worker that starts with other values replaces them')
     .option(
       '--keep-completed <limit>',

@@ -1,9 +1,9 @@
 /** The steps in `ottla queue job`, and `ottla queue signal`. */
 import type { Admin, JobAdmin, JobStatus } from '@ottla/admin';
-import { messageOf, readJson, stringifyWithBigints } from '@ottla/base';
+import { counted, messageOf, readJson, stringifyWithBigints } from '@ottla/base';
 import type { CancelRunOptions, loadSteps, StepClients, StepInfo, StepJobInfo } from '@ottla/queue';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientOptionsOf, counted, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientOptionsOf, withAdmin } from './client-options.ts';
 
 export interface SignalFlags extends ClientFlags {
   readonly value?: string;

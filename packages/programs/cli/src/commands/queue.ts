@@ -1,17 +1,24 @@
 /** `ottla queue list, describe, pause, resume, redrive`. */
 
 import { type QueueCounts, type QueueDescription, type QueuePartition, queueRisks } from '@ottla/admin';
+import { counted } from '@ottla/base';
 import type { Command } from 'commander';
 import { durationText } from '../output/duration-text.ts';
 import { notice, printJson, printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, counted, print, printOutcome, withAdmin } from './client-options.ts';
+import {
+  type ClientFlags,
+  type Columns,
+  clientCommand,
+  print,
+  printList,
+  printOutcome,
+  withAdmin,
+} from './client-options.ts';
 import { reportFailure } from './each-name.ts';
 import { addCleanupCommands } from './queue-cleanup.ts';
 import { addJobCommands } from './queue-jobs.ts';
 import { addSetCommand, optionsLine } from './queue-options.ts';
-
-type Columns<Item> = Readonly<Record<string, (item: Item) => string | number>>;
 
 const counts: Columns<QueueCounts> = {
   ready: ({ ready }) => ready,
@@ -23,11 +30,9 @@ const counts: Columns<QueueCounts> = {
   oldest: ({ oldestReadyMs }) => (oldestReadyMs === 0 ? '-' : durationText(oldestReadyMs)),
 };
 
-/** Adds the commands. */
 export function addQueueCommands(program: Command): void {
   const queue = program.command('queue').description('manage job queues; a queue is a share group that reads a topic');
-  const command = (name: string, description: string): Command =>
-    clientCommand(queue.command(name).description(description));
+  const command = (name: string, description: string): Command => clientCommand(queue, name).description(description);
   command('list', 'list all queues with their job counts').action(list);
   command('describe <group>', 'show the partitions and the options of a queue').action(describe);
   command(
@@ -50,11 +55,7 @@ const stateOf = ({ paused, full }: QueueDescription): string => (paused ? 'pause
 
 async function list(flags: ClientFlags): Promise<void> {
   const queues = await withAdmin(flags, (admin) => admin.queues.list());
-  if (queues.length === 0 && flags.json !== true) {
-    printLines('there are no queues');
-    return;
-  }
-  print<QueueDescription>(flags, queues, {
+  printList<QueueDescription>(flags, queues, 'there are no queues', {
     group: ({ group }) => group,
     topic: ({ topic }) => topic,
     state: stateOf,

@@ -4,9 +4,8 @@ import type { QuotaChange, QuotaEntity } from '@ottla/admin';
 import { parseTypedSetting, spellingAdvice } from '@ottla/base';
 import type { Command } from 'commander';
 import { nameAndRest } from '../input/pattern.ts';
-import { printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, print, printOutcome, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, printList, printOutcome, withAdmin } from './client-options.ts';
 
 interface EntityFlags extends ClientFlags {
   readonly user?: string;
@@ -17,17 +16,16 @@ interface EntityFlags extends ClientFlags {
 
 const limitNames = ['producer_byte_rate', 'consumer_byte_rate', 'request_percentage', 'request_rate'] as const;
 
-/** Adds the commands. */
 export function addQuotaCommands(program: Command): void {
   const quota = program.command('quota').description('manage rate limits for users and client ids');
   const names = `The available limits are ${limitNames.join(', ')}`;
-  clientCommand(quota.command('list').description('show all limits')).action(list);
-  entityCommand(quota.command('set <limit=value...>').description(`set limits. ${names}`)).action(set);
-  entityCommand(quota.command('delete <limit...>').description(`delete limits. ${names}`)).action(remove);
+  clientCommand(quota, 'list').description('show all limits').action(list);
+  entityCommand(quota, 'set <limit=value...>').description(`set limits. ${names}`).action(set);
+  entityCommand(quota, 'delete <limit...>').description(`delete limits. ${names}`).action(remove);
 }
 
-function entityCommand(command: Command): Command {
-  return clientCommand(command)
+function entityCommand(quota: Command, usage: string): Command {
+  return clientCommand(quota, usage)
     .option('--user <name>', "apply to this user's clients")
     .option('--user-default', 'apply to every user that has no limit of its own')
     .option('--client <id>', 'apply to clients with this client id')
@@ -36,11 +34,7 @@ function entityCommand(command: Command): Command {
 
 async function list(flags: ClientFlags): Promise<void> {
   const quotas = await withAdmin(flags, (admin) => admin.listQuotas());
-  if (quotas.length === 0 && flags.json !== true) {
-    printLines('there are no limits');
-    return;
-  }
-  print(flags, quotas, {
+  printList(flags, quotas, 'there are no limits', {
     user: ({ user }) => shown(user),
     client: ({ clientId }) => shown(clientId),
     limits: ({ limits }) => [...limits].map(([name, value]) => `${name}=${value}`).join(' '),

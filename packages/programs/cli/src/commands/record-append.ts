@@ -1,5 +1,6 @@
 /** `ottla record append`: stores records of one key, all or none, if the key has the expected position. */
 import { createReadStream } from 'node:fs';
+import { counted } from '@ottla/base';
 import { ConflictError, serdes } from '@ottla/keys';
 import { type Command, InvalidArgumentError } from 'commander';
 import { mustBeReadable } from '../files/input-file.ts';
@@ -8,11 +9,12 @@ import { pathOption } from '../input/home-path.ts';
 import { nameAndRest } from '../input/pattern.ts';
 import { textInput } from '../input/text-input.ts';
 import { appendInputBytesMax, appendInputRecordsMax } from '../limits.ts';
+import type { Bytes } from '../output/format.ts';
 import { notice, noticeJson } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { counted, printOutcome, repeated } from './client-options.ts';
+import { printOutcome, repeated } from './client-options.ts';
 import type { ProduceSchemaFlags } from './produce-schema.ts';
-import { type Bytes, type KeyFlags, keyBytes, keyCommand, lifeIdHelp, withKeyedTopic } from './record-key.ts';
+import { type KeyFlags, keyBytes, keyCommand, lifeIdHelp, withKeyedTopic } from './record-key.ts';
 
 interface AppendFlags extends KeyFlags, ProduceSchemaFlags {
   readonly expected: number | 'none';
@@ -25,7 +27,6 @@ interface AppendFlags extends KeyFlags, ProduceSchemaFlags {
   readonly tombstone?: boolean;
 }
 
-/** Adds the command. */
 export function addRecordAppendCommand(record: Command): void {
   keyCommand(record, 'append', 'atomically append records to a key, but only if the key is at the expected position')
     .argument('[values...]', 'one value per record (default: the lines of standard input)')
@@ -69,13 +70,8 @@ async function append(name: string, typedKey: string, typed: readonly string[], 
   const headers = flags.header.map((text) => nameAndRest('--header', text));
   const records = (await valuesOf(name, typed, flags)).map((value) => ({ value, headers }));
   if (records.length === 0) throw new UsageError('the input has no record; nothing was stored');
-  const options = {
-    expected: flags.expected === 'none' ? null : flags.expected,
-    lifeId: flags.lifeId,
-    id: flags.id,
-    deduplicate: flags.deduplicate,
-    partition: flags.partition,
-  };
+  const { expected, lifeId, id, deduplicate, partition } = flags;
+  const options = { expected: expected === 'none' ? null : expected, lifeId, id, deduplicate, partition };
   try {
     const result = await withKeyedTopic(name, flags, { serde: serdes.bytes }, (topic) =>
       topic.append(key, records, options),

@@ -2,21 +2,14 @@
 
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { counted } from '@ottla/base';
 import type { Command } from 'commander';
 import { defaultFormat, type RecordFormat, recordFormat, recordJson } from '../output/format.ts';
 import { notice } from '../output/print.ts';
 import { writeOut } from '../output/standard-streams.ts';
 import { UsageError } from '../usage-error.ts';
-import { counted } from './client-options.ts';
-import { isolationLevelOption } from './consume-flags.ts';
+import { type DecodeFlags, isolationLevelOption } from './consume-flags.ts';
 
-interface DumpFlags {
-  readonly isolationLevel: 'read_committed' | 'read_uncommitted';
-  readonly format?: string;
-  readonly json?: boolean;
-}
-
-/** Adds the command. */
 export function addRecordDumpCommand(record: Command): void {
   record
     .command('dump <file>')
@@ -32,7 +25,7 @@ export function addRecordDumpCommand(record: Command): void {
     .action(dump);
 }
 
-async function dump(file: string, flags: DumpFlags): Promise<void> {
+async function dump(file: string, flags: Pick<DecodeFlags, 'isolationLevel' | 'format' | 'json'>): Promise<void> {
   if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true)
     throw new UsageError(
       `${file} is no file on this machine; name one .log file, on the node that "ottla doctor" shows`,

@@ -11,12 +11,11 @@ import {
 import { type Command, Option } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
 import { keyRequestMsMax } from '../limits.ts';
+import type { Bytes } from '../output/format.ts';
 import { notice } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { clientCommand, clientOptionsOf, withAdmin } from './client-options.ts';
-import { type RegistryFlags, withRegistryFlag } from './registry-flags.ts';
-
-export type Bytes = Uint8Array | null;
+import { clientOptionsOf, requireRunningCluster } from './client-options.ts';
+import { type RegistryFlags, registryCommand } from './registry-flags.ts';
 
 export interface KeyFlags extends RegistryFlags {
   readonly keyEncoding: 'text' | 'base64' | 'hex';
@@ -46,7 +45,8 @@ function withFlags(advice: string): string {
 
 /** Adds a command whose first arguments are a topic and a key. */
 export function keyCommand(parent: Command, name: string, description: string): Command {
-  return withRegistryFlag(clientCommand(parent.command(`${name} <topic> <key>`).description(description)))
+  return registryCommand(parent, `${name} <topic> <key>`)
+    .description(description)
     .addOption(
       new Option('--key-encoding <name>', 'how the <key> argument is encoded')
         .choices(['text', 'base64', 'hex'])
@@ -80,8 +80,7 @@ export async function withKeyedTopic<Result>(
   options: KeyedTopicOptions<Bytes>,
   task: (topic: KeyedTopic<Bytes>) => Promise<Result>,
 ): Promise<Result> {
-  // The client would wait for a cluster that is not running. This request fails immediately.
-  await withAdmin(flags, (admin) => admin.describeCluster());
+  await requireRunningCluster(flags);
   const topic = new KeyedTopic(name, {
     ...clientOptionsOf(flags),
     timeoutMs: keyRequestMsMax,

@@ -1,5 +1,5 @@
 /** `ottla record resend`: writes dead letters back to their topics, as their producers wrote them. */
-import { printable, silentLogger } from '@ottla/base';
+import { counted, printable, silentLogger } from '@ottla/base';
 import { Consumer } from '@ottla/consumer';
 import { Coordination } from '@ottla/coordination';
 import { Producer } from '@ottla/producer';
@@ -17,8 +17,8 @@ import {
   type ClientFlags,
   clientCommand,
   clientOptionsOf,
-  counted,
   printOutcome,
+  requireRunningCluster,
   withAdmin,
 } from './client-options.ts';
 import { chosenPartitions, collectPartitions } from './consume-flags.ts';
@@ -38,15 +38,11 @@ interface ResendFlags extends ClientFlags {
 /** The largest copy in bytes. It is far above the producer's default, so that the limit of the topic decides. */
 const copyBytesMax = 33_554_432;
 
-/** Adds the command. */
 export function addRecordResendCommand(record: Command): void {
-  clientCommand(
-    record
-      .command('resend <topic>')
-      .description(
-        'write dead letters back to the topic and partition that they came from, as their producers wrote them',
-      ),
-  )
+  clientCommand(record, 'resend <topic>')
+    .description(
+      'write dead letters back to the topic and partition that they came from, as their producers wrote them',
+    )
     .option('--to <topic>', 'write the records to this topic instead of the one in their headers')
     .option(
       '--partition <number>',
@@ -71,8 +67,7 @@ export function addRecordResendCommand(record: Command): void {
 
 async function resend(topic: string, flags: ResendFlags): Promise<void> {
   const timestamp = flags.time === undefined ? undefined : timeFrom(flags.time, Date.now());
-  // The consumer would wait for a cluster that is not running. This request fails immediately.
-  await withAdmin(flags, (admin) => admin.describeCluster());
+  await requireRunningCluster(flags);
   const client = { ...clientOptionsOf(flags), logger: silentLogger };
   const groupId = flags.group ?? `ottla-resend.${topic}`;
   const consumer = new Consumer({ ...client, groupId, enableAutoCommit: false });
@@ -110,9 +105,7 @@ async function write(topic: string, resending: Resending, flags: ResendFlags): P
     none: new Producer(options),
     gzip: new Producer({ ...options, compressionType: 'gzip' }),
   };
-  const output = progressOutput();
-  const progress =
-    output.isTerminal && flags.json !== true ? startProgress(topic, output, () => performance.now()) : undefined;
+  const progress = progressOutput().isTerminal && flags.json !== true ? startProgress(topic) : undefined;
   const stopping = new AbortController();
   const stop = (): void => {
     noticeInterruption('stopping after the records that are being written; run the command again for the rest');

@@ -3,21 +3,16 @@
 import { ClosedError, type KeyedTopic, type KeyRecord, serdes } from '@ottla/keys';
 import type { Command } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
-import { recordFormat, recordJson } from '../output/format.ts';
+import type { Bytes } from '../output/format.ts';
 import { notice } from '../output/print.ts';
 import { writeOut } from '../output/standard-streams.ts';
-import type { Decoding } from '../reading/decoding.ts';
-import { isolationLevelOption } from './consume-flags.ts';
+import { type DecodeFlags, decodingOf, isolationLevelOption } from './consume-flags.ts';
 import { addRecordAppendCommand } from './record-append.ts';
 import { addRecordDumpCommand } from './record-dump.ts';
-import { type Bytes, type KeyFlags, keyBytes, keyCommand, lifeIdHelp, withKeyedTopic } from './record-key.ts';
+import { type KeyFlags, keyBytes, keyCommand, lifeIdHelp, withKeyedTopic } from './record-key.ts';
 import { addRecordResendCommand } from './record-resend.ts';
-import { registryOf } from './registry-flags.ts';
 
-interface ReadFlags extends KeyFlags {
-  readonly isolationLevel: 'read_committed' | 'read_uncommitted';
-  readonly format?: string;
-  readonly decode?: boolean;
+interface ReadFlags extends KeyFlags, DecodeFlags {
   readonly after?: number;
   readonly before?: number;
   readonly backwards?: boolean;
@@ -27,7 +22,6 @@ interface ReadFlags extends KeyFlags {
 
 const defaultFormat = '%o %s\\n';
 
-/** Adds the commands. */
 export function addRecordCommands(program: Command): void {
   const record = program
     .command('record')
@@ -98,7 +92,7 @@ async function printRecords(
   read: (topic: KeyedTopic<Bytes>, key: Uint8Array) => AsyncIterable<KeyRecord<Bytes>>,
 ): Promise<number | undefined> {
   const key = keyBytes(typedKey, flags);
-  const { format, deserializers } = await decodingOf(flags);
+  const { format, deserializers } = await decodingOf(flags, () => flags.format ?? defaultFormat);
   const serde = { ...serdes.bytes, ...deserializers?.valueDeserializer };
   let count = 0;
   try {
@@ -115,10 +109,4 @@ async function printRecords(
     process.exitCode = 130;
     return undefined;
   }
-}
-
-async function decodingOf(flags: ReadFlags): Promise<Decoding> {
-  const format = flags.json === true ? 'json' : recordFormat(flags.format ?? defaultFormat);
-  if (flags.decode === true) return (await import('../reading/decoding.ts')).decoding(await registryOf(flags), format);
-  return { format: format === 'json' ? (record) => Buffer.from(recordJson(record)) : format };
 }

@@ -1,8 +1,9 @@
 /** `ottla recover`: a cluster of one node from a member whose majority is lost forever. */
+import { counted } from '@ottla/base';
 import { type RecoveredNode, recoverNode } from '@ottla/node';
 import type { Command } from 'commander';
 import { pathOption } from '../input/home-path.ts';
-import { counted, printOutcome } from './client-options.ts';
+import { printOutcome } from './client-options.ts';
 import { kafkaStreamsAdvice } from './streams-state.ts';
 
 interface RecoverFlags {
@@ -11,7 +12,6 @@ interface RecoverFlags {
   readonly json?: boolean;
 }
 
-/** Adds the command. */
 export function addRecoverCommand(program: Command): void {
   program
     .command('recover')
@@ -27,7 +27,7 @@ export function addRecoverCommand(program: Command): void {
 async function recover({ dataDir, execute = false, json = false }: RecoverFlags): Promise<void> {
   const found = await recoverNode({ dataDir, execute });
   const text = [stateText(found), ...lossText(found), '', execute ? doneText(found, dataDir) : nextText(found)];
-  printOutcome({ bootstrapServer: '', json }, text.join('\n').split('\n'), found);
+  printOutcome({ json }, text.join('\n').split('\n'), found);
 }
 
 function stateText({ nodeId, clusterId, members, term, position }: RecoveredNode): string {

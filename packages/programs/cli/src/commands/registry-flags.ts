@@ -2,7 +2,7 @@
 import type { SchemaRegistry } from '@ottla/schemas';
 import { type Command, Option } from 'commander';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientOptionsOf } from './client-options.ts';
+import { type ClientFlags, clientCommand, clientOptionsOf } from './client-options.ts';
 
 export interface RegistryFlags extends ClientFlags {
   readonly registryUrl?: string;
@@ -10,9 +10,12 @@ export interface RegistryFlags extends ClientFlags {
 
 const requestTimeoutMs = 10_000;
 
-export function withRegistryFlag(command: Command): Command {
+/** Adds a client command that also has `--registry-url`. */
+export function registryCommand(parent: Command, usage: string): Command {
   const description = 'HTTP address of the schema registry (default: port 9095 on the --bootstrap-server host)';
-  return command.addOption(new Option('--registry-url <url>', description).env('OTTLA_REGISTRY_URL'));
+  return clientCommand(parent, usage).addOption(
+    new Option('--registry-url <url>', description).env('OTTLA_REGISTRY_URL'),
+  );
 }
 
 export async function registryOf(flags: RegistryFlags): Promise<SchemaRegistry> {

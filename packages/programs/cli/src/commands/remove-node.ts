@@ -6,19 +6,19 @@
  */
 
 import type { Admin, ClusterHealth, MoveAim, MoveOptions, ProposedMove } from '@ottla/admin';
-import { joinCommand, messageOf, nodesText, pollUntil } from '@ottla/base';
+import { counted, joinCommand, messageOf, nodesText, pollUntil } from '@ottla/base';
 import { defaultClientPlatform, OttlaClientError } from '@ottla/client-core';
 import type { Command } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
 import { promotionMsMax, removalMsMax, removalPollMs, voterSilenceMsMin } from '../limits.ts';
 import { notice, printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { clientCommand, counted, printOutcome, withAdmin } from './client-options.ts';
-import { unregisterWhenFenced } from './fenced-broker.ts';
+import { clientCommand, printOutcome, withAdmin } from './client-options.ts';
 import { type Reduction, reduceReplicas, reductionSteps, reductionsWithout } from './fewer-replicas.ts';
 import { changeUntilDone } from './member-change.ts';
 import { addThrottle, type HostFlags, type MoveFlags, withProgress } from './moves.ts';
 import { queryServers, serversBut } from './query-servers.ts';
+import { unregisterWhenFenced } from './whole-host.ts';
 
 interface RemoveFlags extends HostFlags {
   readonly reduceReplicas?: boolean;
@@ -47,15 +47,11 @@ interface Ties {
   readonly hasLearner: boolean;
 }
 
-/** Adds the command. */
 export function addRemoveCommand(cluster: Command): void {
-  const removing = clientCommand(
-    cluster
-      .command('remove')
-      .description(
-        'show a plan for permanently removing a node, including its replicas, its vote and its registration, and carry it out with --execute',
-      ),
-  )
+  const removing = clientCommand(cluster, 'remove')
+    .description(
+      'show a plan for permanently removing a node, including its replicas, its vote and its registration, and carry it out with --execute',
+    )
     .argument('<id>', 'the id of the node, which may be running or lost', wholeNumber(0))
     .option('--host', "remove all brokers on the node's host")
     .option('--reduce-replicas', 'lower the replication factor of topics that have more replicas than hosts remain');

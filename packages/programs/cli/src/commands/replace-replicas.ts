@@ -1,9 +1,9 @@
 /** After the removal of nodes from the quorum: their replicas are copied to other nodes, or the operator learns how. */
 
 import type { ClusterHealth, MemberChange, NodeReplicas, Replacement } from '@ottla/admin';
-import { messageOf, nodesText } from '@ottla/base';
+import { counted, messageOf, nodesText } from '@ottla/base';
 import { notice } from '../output/print.ts';
-import { counted, withAdmin } from './client-options.ts';
+import { withAdmin } from './client-options.ts';
 import { type MoveFlags, withProgress } from './moves.ts';
 import { queryServers, serversBut } from './query-servers.ts';
 

@@ -1,20 +1,14 @@
 /** `ottla restore`: creates the data directory of a new cluster from the backup in a bucket. */
 import { counted, shellWord } from '@ottla/base';
-import {
-  type BackupLocation,
-  type ListedBackupPoint,
-  listBackupPoints,
-  type RestoredBackup,
-  restoreBackup,
-} from '@ottla/node';
+import { type BackupLocation, listBackupPoints, type RestoredBackup, restoreBackup } from '@ottla/node';
 import type { Command } from 'commander';
 import { pathOption } from '../input/home-path.ts';
 import { pointIdOrName, wholeNumber } from '../input/typed-values.ts';
-import { notice, noticeInterruption, printJson, printLines, progressOutput } from '../output/print.ts';
+import { notice, noticeInterruption, progressOutput } from '../output/print.ts';
 import { sizeText } from '../output/size-text.ts';
 import { UsageError } from '../usage-error.ts';
 import { bucketLocation } from './bucket-location.ts';
-import { print, printOutcome } from './client-options.ts';
+import { printList, printOutcome } from './client-options.ts';
 import { kafkaStreamsAdvice } from './streams-state.ts';
 import { lostLines } from './topic-restore.ts';
 import { pauseLine } from './topic-retention.ts';
@@ -94,7 +88,7 @@ async function restore(url: string, flags: RestoreFlags): Promise<void> {
     onProgress: progressPrinter(),
     onNotice: notice,
   });
-  printOutcome({ bootstrapServer: '', json }, report(restored, { dataDir, url, nodes }), { ...restored, dataDir });
+  printOutcome({ json }, report(restored, { dataDir, url, nodes }), { ...restored, dataDir });
 }
 
 /** The rate counts from the first call, which has the bytes of an unfinished restore. */
@@ -117,19 +111,16 @@ function progressPrinter(): (bytes: number, allBytes: number) => void {
 
 async function list(location: BackupLocation, json: boolean): Promise<void> {
   const points = await listBackupPoints(location);
-  if (json) printJson(points);
-  else if (points.length === 0) printLines('the bucket has no backup point');
-  else
-    print<ListedBackupPoint>({ bootstrapServer: '' }, points, {
-      point: ({ id }) => String(id),
-      taken: ({ takenAtMs }) => new Date(takenAtMs).toISOString(),
-      'kept until': ({ id, keptUntilMs, name }) => {
-        if (name !== undefined) return `you release "${name}"`;
-        if (keptUntilMs > 0) return new Date(keptUntilMs).toISOString();
-        return points.slice(0, 2).some((newest) => newest.id === id) ? 'two newer points exist' : 'the next cleanup';
-      },
-      cluster: ({ clusterId }) => clusterId,
-    });
+  printList({ json }, points, 'the bucket has no backup point', {
+    point: ({ id }) => String(id),
+    taken: ({ takenAtMs }) => new Date(takenAtMs).toISOString(),
+    'kept until': ({ id, keptUntilMs, name }) => {
+      if (name !== undefined) return `you release "${name}"`;
+      if (keptUntilMs > 0) return new Date(keptUntilMs).toISOString();
+      return points.slice(0, 2).some((newest) => newest.id === id) ? 'two newer points exist' : 'the next cleanup';
+    },
+    cluster: ({ clusterId }) => clusterId,
+  });
 }
 
 function report(

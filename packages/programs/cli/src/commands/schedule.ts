@@ -1,11 +1,10 @@
 /** `ottla schedule set, list, delete`. */
-import type { ScheduleDescription } from '@ottla/admin';
 import type { Command } from 'commander';
 import { duration } from '../input/typed-values.ts';
 import { durationText } from '../output/duration-text.ts';
-import { printJson, printLines } from '../output/print.ts';
+import { printJson } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, print, printOutcome, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, printList, printOutcome, withAdmin } from './client-options.ts';
 
 interface SetFlags extends ClientFlags {
   readonly cron?: string;
@@ -16,12 +15,12 @@ interface SetFlags extends ClientFlags {
   readonly skipIfUnfinished?: boolean;
 }
 
-/** Adds the commands. */
 export function addScheduleCommands(program: Command): void {
   const schedule = program
     .command('schedule')
     .description('manage schedules, which make the cluster write records at set times');
-  clientCommand(schedule.command('set <topic> <name>').description('create or replace a schedule'))
+  clientCommand(schedule, 'set <topic> <name>')
+    .description('create or replace a schedule')
     .option(
       '--cron <expression>',
       'a cron expression with five fields, such as "30 2 * * 1-5", or six fields with the seconds first',
@@ -32,10 +31,8 @@ export function addScheduleCommands(program: Command): void {
     .option('--value <text>', 'the value of each record; use JSON if ottla/queue workers read it')
     .option('--skip-if-unfinished', 'make a queue skip a run while an earlier run is unfinished')
     .action(set);
-  clientCommand(schedule.command('list [topic]').description('list the schedules with their next run times')).action(
-    list,
-  );
-  clientCommand(schedule.command('delete <topic> <name>').description('delete a schedule')).action(remove);
+  clientCommand(schedule, 'list [topic]').description('list the schedules with their next run times').action(list);
+  clientCommand(schedule, 'delete <topic> <name>').description('delete a schedule').action(remove);
 }
 
 async function set(topic: string, name: string, flags: SetFlags): Promise<void> {
@@ -58,9 +55,8 @@ async function list(topic: string | undefined, flags: ClientFlags): Promise<void
     bytes === undefined ? null : new TextDecoder().decode(bytes);
   if (flags.json === true)
     printJson(schedules.map((one) => ({ ...one, key: textOf(one.key), value: textOf(one.value) })));
-  else if (schedules.length === 0) printLines('there are no schedules');
   else
-    print<ScheduleDescription>(flags, schedules, {
+    printList(flags, schedules, 'there are no schedules', {
       topic: (one) => one.topic,
       name: ({ name }) => name,
       times: ({ cron, timeZone, everyMs = 0 }) =>

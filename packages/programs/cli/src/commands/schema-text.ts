@@ -1,8 +1,9 @@
 /** Schemas as text for people and compilers: indented JSON, and `ottla schema types`. */
+import { counted } from '@ottla/base';
 import { typeScriptOf } from '@ottla/schema-formats';
 import { replaceFile } from '../files/replace-file.ts';
 import { printLines } from '../output/print.ts';
-import { counted, printOutcome } from './client-options.ts';
+import { printOutcome } from './client-options.ts';
 import { type RegistryFlags, registryOf } from './registry-flags.ts';
 import { subjectAndVersion } from './schema-input.ts';
 

@@ -1,4 +1,5 @@
 /** `ottla schema register, list, get, diff, check, delete, compatibility, import, types`. */
+import { counted } from '@ottla/base';
 import { compatibilityLevels, diffSchemas } from '@ottla/schema-formats';
 import {
   type CompatibilityLevel,
@@ -13,8 +14,8 @@ import { pathOption } from '../input/home-path.ts';
 import { word } from '../input/typed-values.ts';
 import { notice, noticeInterruption, printJson, printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { clientCommand, counted, print, printOutcome, repeated } from './client-options.ts';
-import { type RegistryFlags, registryOf, withRegistryFlag } from './registry-flags.ts';
+import { print, printList, printOutcome, repeated } from './client-options.ts';
+import { type RegistryFlags, registryCommand, registryOf } from './registry-flags.ts';
 import { type SchemaFileFlags, schemaOfFile } from './schema-input.ts';
 import { indented, writeTypes } from './schema-text.ts';
 
@@ -26,11 +27,10 @@ interface FileFlags extends RegistryFlags, SchemaFileFlags {
 
 const types = ['avro', 'json', 'protobuf'] as const;
 
-/** Adds the commands. */
 export function addSchemaCommands(program: Command): void {
   const schema = program.command('schema').description('manage the schemas in the schema registry');
   const command = (usage: string, description: string): Command =>
-    withRegistryFlag(clientCommand(schema.command(usage).description(description)));
+    registryCommand(schema, usage).description(description);
   const withFile = (one: Command): Command =>
     one
       .addOption(
@@ -207,14 +207,12 @@ async function diff(
       ? registry.parse(await registry.version(subject, versionFrom(name)))
       : (await schemaOfFile(registry, name, flags)).parsed;
   const differences = diffSchemas(await parse(old), await parse(next));
-  if (differences.length === 0 && flags.json !== true) printLines('no differences');
-  else
-    print(flags, differences, {
-      change: (one) => one.change,
-      path: (one) => one.path,
-      old: (one) => one.before ?? '-',
-      new: (one) => one.after ?? '-',
-    });
+  printList(flags, differences, 'no differences', {
+    change: (one) => one.change,
+    path: (one) => one.path,
+    old: (one) => one.before ?? '-',
+    new: (one) => one.after ?? '-',
+  });
 }
 
 async function check(subject: string, file: string, flags: FileFlags): Promise<void> {

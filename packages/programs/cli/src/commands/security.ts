@@ -29,7 +29,6 @@ interface SecurityFlags {
 /** The ids in one range of `--node`. */
 const rangeMax = 1_000;
 
-/** Adds the commands. */
 export function addSecurityCommands(program: Command): void {
   const security = program.command('security').description('create certificates and settings for TLS and logins');
   withSubjects(security.command('init <dir>'), ' (default: 1-3)')

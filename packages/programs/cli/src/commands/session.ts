@@ -1,27 +1,23 @@
 /** `ottla session list, close`: the sessions of running clients and what belongs to them. */
 
-import { spellingAdvice } from '@ottla/base';
+import { counted, spellingAdvice } from '@ottla/base';
 import type { Coordination, SessionInfo } from '@ottla/coordination';
 import type { Command } from 'commander';
 import { wholeNumber } from '../input/typed-values.ts';
 import { ageText, durationText, remainingText } from '../output/duration-text.ts';
-import { printLines } from '../output/print.ts';
-import { type ClientFlags, clientCommand, counted, print, printOutcome, staleOption } from './client-options.ts';
+import { type ClientFlags, clientCommand, printList, printOutcome, staleOption } from './client-options.ts';
 import { withCoordination } from './with-coordination.ts';
 
-/** Adds the commands. */
 export function addSessionCommands(program: Command): void {
   const session = program
     .command('session')
     .description('list and close client sessions, which own locks, election leaderships and some keys');
-  staleOption(
-    clientCommand(
-      session.command('list').description('list all sessions with their owners and the time left until they expire'),
-    ),
-  )
+  staleOption(clientCommand(session, 'list'))
+    .description('list all sessions with their owners and the time left until they expire')
     .option('--owner <name>', "list only this owner's sessions")
     .action(list);
-  clientCommand(session.command('close').description("close a client's session"))
+  clientCommand(session, 'close')
+    .description("close a client's session")
     .argument('<id>', 'the id from "ottla session list"', wholeNumber(1))
     .option('--force', "confirm closing the session; the client loses the session's locks, leaderships and keys")
     .action(close);
@@ -37,14 +33,11 @@ async function list(flags: ListFlags): Promise<void> {
   const all = await withCoordination(flags, (coordination) => Array.fromAsync(coordination.sessions({ stale })));
   const { owner } = flags;
   const found = all.filter((session) => owner === undefined || [session.owner, ownerText(session)].includes(owner));
-  if (found.length === 0 && flags.json !== true) {
-    const owners = all.map(ownerText);
-    printLines(
-      owner === undefined ? 'there are no sessions' : `${owner} has no session. ${spellingAdvice(owner, owners)}`,
-    );
-    return;
-  }
-  print(flags, found, {
+  const whenEmpty =
+    owner === undefined
+      ? 'there are no sessions'
+      : `${owner} has no session. ${spellingAdvice(owner, all.map(ownerText))}`;
+  printList(flags, found, whenEmpty, {
     session: ({ id }) => id,
     owner: ownerText,
     age: ({ age }) => ageText(age),

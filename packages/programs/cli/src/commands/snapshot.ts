@@ -1,7 +1,7 @@
 /** `ottla snapshot save | restore`: saves all metadata of a cluster to a file, and creates a new node from it. */
 
 import type { Admin } from '@ottla/admin';
-import { topicsText } from '@ottla/base';
+import { counted, topicsText } from '@ottla/base';
 import { restoreSnapshot, type SnapshotWriter, snapshotWriter } from '@ottla/node';
 import type { Command } from 'commander';
 import { type Append, replaceFile } from '../files/replace-file.ts';
@@ -9,15 +9,15 @@ import { pathOption } from '../input/home-path.ts';
 import { wholeNumber } from '../input/typed-values.ts';
 import { notice, progressOutput } from '../output/print.ts';
 import { startProgress } from '../output/progress.ts';
-import { type ClientFlags, clientCommand, counted, printOutcome, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, printOutcome, withAdmin } from './client-options.ts';
 import { kafkaStreamsAdvice } from './streams-state.ts';
 
-/** Adds the commands. */
 export function addSnapshotCommands(program: Command): void {
   const snapshot = program
     .command('snapshot')
     .description('save or restore all cluster metadata as a file: topics, settings, quotas and keys, but no records');
-  clientCommand(snapshot.command('save').description('save the metadata of the running cluster'))
+  clientCommand(snapshot, 'save')
+    .description('save the metadata of the running cluster')
     .argument(
       '<file>',
       'the file to write; an existing file is replaced only when the snapshot is complete',
@@ -58,8 +58,7 @@ async function save(file: string, flags: ClientFlags): Promise<void> {
 }
 
 async function saveTo(file: string, admin: Admin): Promise<Saved> {
-  const stderr = progressOutput();
-  const progress = startProgress('saved', stderr, () => performance.now());
+  const progress = startProgress('saved');
   const writeSnapshot = async (append: Append): Promise<Saved> => {
     let writer: SnapshotWriter | undefined;
     let bytes = 0;
@@ -83,7 +82,7 @@ async function saveTo(file: string, admin: Admin): Promise<Saved> {
   };
   // The snapshot has the credentials of all users.
   const saved = await replaceFile(file, writeSnapshot, { isPrivate: true });
-  if (stderr.isTerminal) progress.finish();
+  if (progressOutput().isTerminal) progress.finish();
   return saved;
 }
 
@@ -105,7 +104,7 @@ async function restore(file: string, { dataDir, nodeId, host = false, json = fal
   const count = hostBrokers !== undefined && host ? ` --brokers ${hostBrokers}` : '';
   const saved = new Date(savedAtMs).toISOString();
   printOutcome(
-    { bootstrapServer: '', json },
+    { json },
     `${dataDir} has the metadata of cluster ${clusterId} as it was at ${saved}: ${counted(records, 'record')}. ${kafkaStreamsAdvice}. Stop every node of the old cluster and never start one again. Keep their flags for security and the bucket; then run: ottla start --data-dir ${dataDir}${count}`,
     { ...restored, dataDir },
   );

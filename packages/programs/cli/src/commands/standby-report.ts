@@ -1,9 +1,8 @@
 /** The status of a site, for people. */
 import type { StandbyPhase, StandbyStatus } from '@ottla/admin';
-import { nodesText } from '@ottla/base';
+import { counted, nodesText } from '@ottla/base';
 import { durationText } from '../output/duration-text.ts';
 import { printLines, printTable } from '../output/print.ts';
-import { counted } from './client-options.ts';
 
 export const phaseWords: Readonly<Record<StandbyPhase, string>> = {
   unpaired: 'is not paired; "ottla standby pair --help" says how to add a standby cluster',

@@ -6,11 +6,12 @@ import {
   type StandbyPromotionOptions,
   type StandbyStatus,
 } from '@ottla/admin';
+import { counted } from '@ottla/base';
 import { type Command, Option } from 'commander';
 import { pathOption } from '../input/home-path.ts';
 import { printJson, printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, counted, printOutcome, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, printOutcome, withAdmin } from './client-options.ts';
 import { interruptible, progressMs, progressPrinter } from './long-request.ts';
 import { flagsOfProfile, securityOptionsOf, smallFile } from './security-flags.ts';
 import { phaseWords, printStandby } from './standby-report.ts';
@@ -30,7 +31,7 @@ export function addStandbyCommands(program: Command): void {
     .command('standby')
     .description('manage a standby cluster: a copy of the whole cluster at another site, for disaster recovery');
   const command = (name: string, description: string, parent = standby): Command =>
-    clientCommand(parent.command(name).description(description));
+    clientCommand(parent, name).description(description);
   command('pair', 'make this empty cluster the standby of another cluster; requires administrator access to both')
     .option('--primary <host:port>', 'gRPC address of the primary, or a comma-separated list')
     .option(

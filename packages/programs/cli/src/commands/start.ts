@@ -57,7 +57,6 @@ const flagGroups: readonly (readonly [heading: string, names: RegExp])[] = [
 ];
 const otherFlags = 'Other options:';
 
-/** Adds the command. */
 export function addStartCommand(program: Command): void {
   const command = program
     .command('start')

@@ -9,30 +9,23 @@ import { type ClientFlags, clientCommand, print, printOutcome, withAdmin } from 
 
 export function addStorageCommands(program: Command): void {
   const storage = program.command('storage').description("manage the cluster's bucket and the tiered topics in it");
-  clientCommand(
-    storage.command('status [topic]').description('show what is on the disks and what is in the bucket'),
-  ).action(status);
-  clientCommand(
-    storage
-      .command('take-over')
-      .description('take ownership of the bucket again after the metadata was restored from a copy'),
-  )
+  clientCommand(storage, 'status [topic]')
+    .description('show what is on the disks and what is in the bucket')
+    .action(status);
+  clientCommand(storage, 'take-over')
+    .description('take ownership of the bucket again after the metadata was restored from a copy')
     .option('--execute', 'take over the bucket; without this flag, nothing is changed')
     .action(takeOver);
 }
 
 export function addBackupCommands(program: Command): void {
   const backup = program.command('backup').description('manage the continuous backup and its recovery points');
-  clientCommand(
-    backup
-      .command('status')
-      .description(
-        'list the recovery points and when each was verified; fails if the newest is too old or damaged, or if a kept one is damaged',
-      ),
-  ).action(backupStatus);
-  clientCommand(backup.command('now').description('take a recovery point, and wait until it is complete')).action(
-    backUp,
-  );
+  clientCommand(backup, 'status')
+    .description(
+      'list the recovery points and when each was verified; fails if the newest is too old or damaged, or if a kept one is damaged',
+    )
+    .action(backupStatus);
+  clientCommand(backup, 'now').description('take a recovery point, and wait until it is complete').action(backUp);
   addPointCommands(backup);
 }
 

@@ -1,24 +1,14 @@
 /** `ottla streams reset`. */
+import { counted } from '@ottla/base';
 import { resetApplication } from '@ottla/streams';
 import type { Command } from 'commander';
-import {
-  type ClientFlags,
-  clientCommand,
-  clientOptionsOf,
-  counted,
-  printOutcome,
-  withAdmin,
-} from './client-options.ts';
+import { type ClientFlags, clientCommand, clientOptionsOf, printOutcome, withAdmin } from './client-options.ts';
 import { consultOtherUses } from './topic-uses.ts';
 
-/** Adds the commands. */
 export function addStreamsCommands(program: Command): void {
   const streams = program.command('streams').description('manage stream processing applications');
-  clientCommand(
-    streams
-      .command('reset <application>')
-      .description("delete a stopped application's state and offsets, so that it reads its input topics again"),
-  )
+  clientCommand(streams, 'reset <application>')
+    .description("delete a stopped application's state and offsets, so that it reads its input topics again")
     .option('--execute', 'reset the application; without this flag, the command only shows what would be deleted')
     .action(reset);
 }

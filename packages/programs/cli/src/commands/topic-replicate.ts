@@ -2,8 +2,7 @@
 import type { Admin, TopicDescription } from '@ottla/admin';
 import { topicsText } from '@ottla/base';
 import type { Command } from 'commander';
-import { notice } from '../output/print.ts';
-import { clientCommand, printOutcome, withAdmin } from './client-options.ts';
+import { advise, clientCommand, printOutcome, withAdmin } from './client-options.ts';
 import { forEachName } from './each-name.ts';
 import { addThrottle, type MoveFlags, withProgress } from './moves.ts';
 
@@ -20,14 +19,13 @@ interface ShortTopic extends TopicDescription {
 type Category = 'due' | 'chosen' | 'default' | 'internal' | 'two';
 
 export function addReplicate(topic: Command): void {
-  const command = topic
-    .command('replicate')
+  const command = clientCommand(topic, 'replicate')
     .description('give three replicas to all older topics and queues that have only one, and wait for the copies')
     .option(
       '--all',
       'include every topic with fewer than three replicas, even if it is internal or you chose its factor',
     );
-  addThrottle(clientCommand(command)).action(replicate);
+  addThrottle(command).action(replicate);
 }
 
 async function replicate(flags: MoveFlags & { readonly all?: boolean }): Promise<void> {
@@ -38,14 +36,14 @@ async function replicate(flags: MoveFlags & { readonly all?: boolean }): Promise
     const chosen = namesIn('chosen');
     const automatic = namesIn('default');
     const reduced = namesIn('two');
-    if (flags.json !== true && chosen.length > 0)
-      notice(
+    if (chosen.length > 0)
+      advise(
+        flags,
         `skipped ${topicsText(chosen)}: the replication factor was chosen; --all or "ottla topic alter" changes it`,
       );
-    if (flags.json !== true && automatic.length > 0)
-      notice(`skipped ${topicsText(automatic)}: a cluster of three hosts adds the replicas by itself`);
-    if (flags.json !== true && reduced.length > 0)
-      notice(`skipped ${topicsText(reduced)} with two replicas; --all adds the third`);
+    if (automatic.length > 0)
+      advise(flags, `skipped ${topicsText(automatic)}: a cluster of three hosts adds the replicas by itself`);
+    if (reduced.length > 0) advise(flags, `skipped ${topicsText(reduced)} with two replicas; --all adds the third`);
     const replicated: string[] = [];
     await forEachName(namesIn('due'), flags, async (name) => {
       await replicateOne(admin, name, flags);

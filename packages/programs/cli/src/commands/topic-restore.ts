@@ -1,7 +1,7 @@
 /** `ottla topic restore`: brings one topic back from the backup, into the running cluster. */
 
 import type { Admin, RestoreSafeguards, RestoreTopicOptions, RestoreTopicResult } from '@ottla/admin';
-import { messageOf, partitionsByTopicText } from '@ottla/base';
+import { counted, messageOf, partitionsByTopicText } from '@ottla/base';
 import type { Command } from 'commander';
 import { nameAndRest } from '../input/pattern.ts';
 import { refuseBareRetention } from '../input/short-times.ts';
@@ -9,7 +9,7 @@ import { configsFrom } from '../input/typed-configs.ts';
 import { wholeNumber } from '../input/typed-values.ts';
 import { notice, noticeInterruption, progressOutput } from '../output/print.ts';
 import { sizeText } from '../output/size-text.ts';
-import { clientCommand, counted, printOutcome, repeated, withAdmin } from './client-options.ts';
+import { clientCommand, printOutcome, repeated, withAdmin } from './client-options.ts';
 import { kafkaStreamsAdvice } from './streams-state.ts';
 import { pauseLine } from './topic-retention.ts';
 import { type Affected, consultUses, printUsePlan, type UseFlags, withUseFlags } from './topic-uses.ts';
@@ -27,11 +27,8 @@ interface RestoreFlags extends UseFlags {
 }
 
 export function addTopicRestore(topic: Command): void {
-  withUseFlags(
-    clientCommand(
-      topic.command('restore <name>').description('restore a topic from the backup, with its offsets and settings'),
-    ),
-  )
+  withUseFlags(clientCommand(topic, 'restore <name>'))
+    .description('restore a topic from the backup, with its offsets and settings')
     .option('--as <name>', 'restore the topic under this name (default: its original name)')
     .option('--point <id>', 'the id or name of a recovery point (default: the newest one that contains the topic)')
     .option('--groups', 'also restore the positions of consumer groups and queues from the recovery point')

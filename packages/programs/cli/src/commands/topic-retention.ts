@@ -29,10 +29,8 @@ export function pauseLine(
 }
 
 export function addResumeRetention(topic: Command): void {
-  const command = topic
-    .command('resume-retention [name...]')
-    .description('resume retention that was paused by a restore; records older than retention.ms are then deleted');
-  withUseFlags(clientCommand(command))
+  withUseFlags(clientCommand(topic, 'resume-retention [name...]'))
+    .description('resume retention that was paused by a restore; records older than retention.ms are then deleted')
     .option('--all', 'resume retention for all topics that have retention.paused')
     .action(resume);
 }

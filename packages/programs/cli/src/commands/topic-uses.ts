@@ -11,10 +11,10 @@ import {
   type TopicUse,
   titleOfUse,
 } from '@ottla/admin';
-import { retentionsWithoutUnit } from '@ottla/base';
+import { counted, retentionsWithoutUnit } from '@ottla/base';
 import { Argument, type Command } from 'commander';
 import { notice } from '../output/print.ts';
-import { type ClientFlags, clientCommand, counted, printOutcome, withAdmin } from './client-options.ts';
+import { type ClientFlags, clientCommand, printOutcome, withAdmin } from './client-options.ts';
 
 type Configuring = Extract<TopicOperation, { kind: 'configure' }>;
 
@@ -109,7 +109,6 @@ export function combined(all: readonly Affected[]): Affected {
   };
 }
 
-/** The output of `--plan`. */
 export function printUsePlan(flags: UseFlags, affected: Affected): void {
   const lines = linesOf(affected);
   if (lines.length === 0 && affected.refusedBecause === undefined)
@@ -135,11 +134,8 @@ export function configuring(changes: readonly ConfigChange[], typed: readonly st
 }
 
 export function addForgetUses(topic: Command): void {
-  clientCommand(
-    topic
-      .command('forget-uses')
-      .description("remove a retired application's declarations of which topics it uses; the topics are kept"),
-  )
+  clientCommand(topic, 'forget-uses')
+    .description("remove a retired application's declarations of which topics it uses; the topics are kept")
     .addArgument(new Argument('<kind>', 'the kind of application').choices(['streams', 'connector']))
     .argument('<name>', 'the application\'s name, as shown by "ottla topic describe"')
     .action(forget);

@@ -10,23 +10,15 @@ import {
   type TopicUses,
   titleOfUse,
 } from '@ottla/admin';
-import { nodesText } from '@ottla/base';
+import { counted, nodesText, partitionsText } from '@ottla/base';
 import type { Command } from 'commander';
 import { configsFrom } from '../input/typed-configs.ts';
 import { wholeNumber } from '../input/typed-values.ts';
-import { partitionsText } from '../output/partition-list.ts';
-import { plainMessage } from '../output/plain-message.ts';
 import { notice, printLines } from '../output/print.ts';
+import { plainMessage } from '../output/report-error.ts';
+import { knownOrDash } from '../output/table.ts';
 import { UsageError } from '../usage-error.ts';
-import {
-  type ClientFlags,
-  clientCommand,
-  counted,
-  print,
-  printOutcome,
-  repeated,
-  withAdmin,
-} from './client-options.ts';
+import { type ClientFlags, clientCommand, print, printOutcome, repeated, withAdmin } from './client-options.ts';
 import { forEachName, reportFailure } from './each-name.ts';
 import { addElectLeaders } from './elect-leaders.ts';
 import { addThrottle, type MoveFlags, withProgress } from './moves.ts';
@@ -51,17 +43,14 @@ interface CreateFlags extends ClientFlags {
   readonly ifNotExists?: boolean;
 }
 
-interface AlterFlags extends MoveFlags, UseFlags {
-  readonly partitions?: number;
-  readonly replicationFactor?: number;
-  readonly config: readonly string[];
+interface AlterFlags extends MoveFlags, UseFlags, Omit<CreateFlags, 'ifNotExists'> {
   readonly deleteConfig: readonly string[];
 }
 
-/** Adds the commands. */
 export function addTopicCommands(program: Command): void {
   const topic = program.command('topic').description('create, list, describe, alter and delete topics');
-  clientCommand(topic.command('create <name>').description('create a topic'))
+  clientCommand(topic, 'create <name>')
+    .description('create a topic')
     .option('--partitions <count>', 'the number of partitions (default: the num.partitions setting)', wholeNumber(1))
     .option(
       '--replication-factor <count>',
@@ -71,17 +60,12 @@ export function addTopicCommands(program: Command): void {
     .option('--config <name=value>', 'a topic setting; may be repeated', repeated, [])
     .option('--if-not-exists', 'do nothing if the topic already exists')
     .action(create);
-  clientCommand(topic.command('list').description('list all topics')).action(list);
-  clientCommand(
-    topic
-      .command('describe <name...>')
-      .description("show each topic's partitions, leaders, offsets and sizes, and the applications that use it"),
-  ).action(describe);
-  const altering = clientCommand(
-    topic
-      .command('alter <name>')
-      .description('add partitions to a topic, or change its replication factor or settings'),
-  )
+  clientCommand(topic, 'list').description('list all topics').action(list);
+  clientCommand(topic, 'describe <name...>')
+    .description("show each topic's partitions, leaders, offsets and sizes, and the applications that use it")
+    .action(describe);
+  const altering = clientCommand(topic, 'alter <name>')
+    .description('add partitions to a topic, or change its replication factor or settings')
     .option('--partitions <count>', 'the new number of partitions', wholeNumber(1))
     .option(
       '--replication-factor <count>',
@@ -97,9 +81,9 @@ export function addTopicCommands(program: Command): void {
   addResumeRetention(topic);
   addForgetUses(topic);
   addElectLeaders(topic);
-  withUseFlags(
-    clientCommand(topic.command('delete <name...>').description('delete topics with all their records')),
-  ).action(remove);
+  withUseFlags(clientCommand(topic, 'delete <name...>'))
+    .description('delete topics with all their records')
+    .action(remove);
 }
 
 async function create(name: string, flags: CreateFlags): Promise<void> {
@@ -217,11 +201,6 @@ function reportUnknown({ name, partitions }: TopicDescription): void {
   }
   for (const [reason, partitions] of byReason)
     notice(`${partitionsText(partitions)} cannot be described fully: ${reason}`);
-}
-
-/** Only the leader of the partition knows them. */
-function knownOrDash(value: number): number | string {
-  return value < 0 ? '-' : value;
 }
 
 async function alter(name: string, flags: AlterFlags): Promise<void> {

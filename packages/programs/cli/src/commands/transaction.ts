@@ -5,7 +5,7 @@ import { type Command, InvalidArgumentError } from 'commander';
 import { durationText } from '../output/duration-text.ts';
 import { printLines } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
-import { type ClientFlags, clientCommand, print, printOutcome, withAdmin } from './client-options.ts';
+import { type ClientFlags, type Columns, clientCommand, print, printOutcome, withAdmin } from './client-options.ts';
 import { forEachName, reportFailure } from './each-name.ts';
 
 interface AbortFlags extends ClientFlags {
@@ -13,8 +13,6 @@ interface AbortFlags extends ClientFlags {
   readonly partition?: number;
   readonly startOffset?: number;
 }
-
-type Columns<Item> = Readonly<Record<string, (item: Item) => string | number>>;
 
 const columns: Columns<TransactionListing> = {
   'transactional id': ({ transactionalId }) => transactionalId,
@@ -25,25 +23,22 @@ const columns: Columns<TransactionListing> = {
   timeout: ({ timeoutMs }) => durationText(timeoutMs),
 };
 
-/** Adds the commands. */
 export function addTransactionCommands(program: Command): void {
   const transaction = program
     .command('transaction')
     .description('inspect and abort transactions, and find those that block consumers');
-  clientCommand(transaction.command('list').description('list all transactional ids'))
+  clientCommand(transaction, 'list')
+    .description('list all transactional ids')
     .option(
       '--blocking',
       'list the oldest open transaction in each partition instead; read_committed consumers cannot read past it',
     )
     .action(list);
-  clientCommand(
-    transaction.command('describe <id...>').description('show the state and partitions of each transactional id'),
-  ).action(describe);
-  clientCommand(
-    transaction
-      .command('abort [id]')
-      .description("abort a transactional id's open transaction; its records are discarded"),
-  )
+  clientCommand(transaction, 'describe <id...>')
+    .description('show the state and partitions of each transactional id')
+    .action(describe);
+  clientCommand(transaction, 'abort [id]')
+    .description("abort a transactional id's open transaction; its records are discarded")
     .option(
       '--topic <name>',
       'the topic of a hanging transaction that no coordinator knows about; use this instead of an id',

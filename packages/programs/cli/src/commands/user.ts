@@ -12,20 +12,17 @@ interface PasswordFlags extends ClientFlags {
   readonly generate?: boolean;
 }
 
-/** Adds the commands. */
 export function addUserCommands(program: Command): void {
   const user = program.command('user').description('manage users who log in with a password');
   const source = 'The command prompts for the password, or reads it from standard input';
-  passwordCommand(user.command('create <name>').description(`create a user. ${source}`), 'create');
-  clientCommand(user.command('list').description('list all users')).action(list);
-  passwordCommand(user.command('password <name>').description(`change a user's password. ${source}`), 'change');
-  clientCommand(user.command('delete <name>').description("delete a user, and close the user's connections")).action(
-    remove,
-  );
+  passwordCommand(user, 'create <name>', 'create').description(`create a user. ${source}`);
+  clientCommand(user, 'list').description('list all users').action(list);
+  passwordCommand(user, 'password <name>', 'change').description(`change a user's password. ${source}`);
+  clientCommand(user, 'delete <name>').description("delete a user, and close the user's connections").action(remove);
 }
 
-function passwordCommand(command: Command, kind: 'create' | 'change'): void {
-  clientCommand(command)
+function passwordCommand(user: Command, usage: string, kind: 'create' | 'change'): Command {
+  return clientCommand(user, usage)
     .option('--new-password-file <file>', 'read the password from this file', pathOption('--new-password-file'))
     .addOption(new Option('--generate', 'generate a random password, and print it').conflicts('newPasswordFile'))
     .action((name: string, flags: PasswordFlags) => setPassword(name, flags, kind));

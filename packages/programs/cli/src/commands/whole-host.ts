@@ -1,5 +1,8 @@
-/** A command that takes the first node of a host out of the cluster means the whole host, which cannot start without that node. */
-import type { ClusterHealth } from '@ottla/admin';
+/** Takes brokers out of the cluster. The first node of a host stands for the whole host, which cannot start without that node. */
+import type { Admin, ClusterHealth } from '@ottla/admin';
+import { pollUntil } from '@ottla/base';
+import { defaultClientPlatform } from '@ottla/client-core';
+import { removalMsMax, removalPollMs } from '../limits.ts';
 
 /** The additional brokers (`ottla start --brokers`) that are registered on the hosts of these nodes. */
 export function furtherBrokersOf({ brokers }: ClusterHealth, ids: readonly number[]): readonly number[] {
@@ -14,4 +17,17 @@ export function unregisteredWith(health: ClusterHealth, id: number): readonly nu
   // Return only `id` if it is active, or if an active quorum member shares its host. An active broker outside the quorum is included: it
   // was just removed, and is about to be fenced.
   return isActive(id) || host.some((one) => isActive(one) && isMember(one)) ? [id] : host;
+}
+
+/**
+ * Unregisters a broker that has just stopped or left the quorum. The leader refuses that until it has fenced the broker.
+ * Does nothing if the broker is not registered. Throws if it stays in service.
+ */
+export async function unregisterWhenFenced(admin: Admin, nodeId: number): Promise<void> {
+  const options = { intervalMs: removalPollMs, timeoutMs: removalMsMax };
+  const state = await pollUntil(defaultClientPlatform(), options, async () => {
+    const broker = (await admin.describeQuorum()).brokers.find(({ id }) => id === nodeId);
+    return broker === undefined ? 'unregistered' : broker.fenced;
+  });
+  if (state !== 'unregistered') await admin.unregisterBroker(nodeId);
 }

@@ -16,7 +16,6 @@ interface Ordered {
 
 export interface Emails {
   readonly queue: Queue<Email>;
-  /** Adds the emails for these orders. */
   confirm(orders: readonly Ordered[]): Promise<void>;
   start(): Promise<void>;
   close(): Promise<void>;

@@ -1,5 +1,5 @@
 /** The files that a user names, and their errors. With `--json`, an error keeps the code of the operating system, or `failed`. */
-import { constants } from 'node:fs';
+import { constants, createReadStream } from 'node:fs';
 import { access, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { fileSystemError, systemCodeOf } from '@ottla/base';
@@ -27,4 +27,20 @@ export async function mustBeReadable(file: string): Promise<void> {
   } catch (error) {
     throw inputError(file, error);
   }
+}
+
+/** Reads a file, or standard input without one. It stops when it has more than `bytesMax` bytes, so the caller must check the length. */
+export async function readUpTo(file: string | undefined, bytesMax: number): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  try {
+    for await (const chunk of (file === undefined ? process.stdin : createReadStream(file)) as AsyncIterable<Buffer>) {
+      chunks.push(chunk);
+      bytes += chunk.length;
+      if (bytes > bytesMax) break;
+    }
+  } catch (error) {
+    throw inputError(file, error);
+  }
+  return Buffer.concat(chunks);
 }

@@ -1,9 +1,8 @@
 /** Reads the new password of a user. It is never an argument, because other users of the machine can list those. */
-import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { type Readable, Writable } from 'node:stream';
+import { Writable } from 'node:stream';
 import { passwordOfFile } from '@ottla/base';
-import { inputError } from '../files/input-file.ts';
+import { readUpTo } from '../files/input-file.ts';
 import { passwordFileBytesMax } from '../limits.ts';
 import { progressOutput } from '../output/print.ts';
 import { UsageError } from '../usage-error.ts';
@@ -12,25 +11,12 @@ import { UsageError } from '../usage-error.ts';
 export async function readNewPassword(user: string, file: string | undefined): Promise<string> {
   const path = file === '-' ? undefined : file;
   if (path === undefined && process.stdin.isTTY) return askTwice(user);
-  const bytes = await firstBytes(path === undefined ? process.stdin : createReadStream(path)).catch(
-    (error: unknown) => {
-      throw inputError(path, error);
-    },
-  );
+  const bytes = await readUpTo(path, passwordFileBytesMax);
   const password = bytes.length > passwordFileBytesMax ? undefined : passwordOfFile(bytes);
   if (password !== undefined) return password;
   if (path !== undefined || bytes.length > 0)
     throw new UsageError(`${path ?? 'standard input'} must contain the password as one short line of text`);
   throw new UsageError('the new password is missing; pipe it in, or use --new-password-file or --generate');
-}
-
-async function firstBytes(input: Readable): Promise<Buffer> {
-  let bytes = Buffer.alloc(0);
-  for await (const chunk of input) {
-    bytes = Buffer.concat([bytes, chunk as Buffer]);
-    if (bytes.length > passwordFileBytesMax) break;
-  }
-  return bytes;
 }
 
 async function askTwice(user: string): Promise<string> {

@@ -8,7 +8,6 @@ import { counted, spellingAdvice } from '@ottla/base';
 import { UsageError } from '../usage-error.ts';
 import { type CsvRow, readCsv } from './csv.ts';
 
-/** The offset of a partition. */
 export interface OffsetLine extends TopicPartition {
   readonly offset: number;
 }

@@ -3,6 +3,7 @@
  * groups.
  */
 import { isUtf8 } from 'node:buffer';
+import { messageOf } from '@ottla/base';
 import { UsageError } from '../usage-error.ts';
 
 /** Extracts a part of a document; undefined if the pattern does not match. */
@@ -17,9 +18,7 @@ export function extractor(option: string, pattern: string): Extract {
   try {
     expression = new RegExp(pattern, 'mu');
   } catch (error) {
-    throw new UsageError(
-      `${option} is no regular expression: ${error instanceof Error ? error.message : String(error)}`,
-    );
+    throw new UsageError(`${option} is no regular expression: ${messageOf(error)}`);
   }
   return (document) => {
     const match = expression.exec(textOf(Buffer.from(document.buffer, document.byteOffset, document.byteLength)));

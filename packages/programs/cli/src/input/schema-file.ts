@@ -1,9 +1,8 @@
 /** Schema files as editors save them: UTF-8, or UTF-16 with a byte-order mark, with any line ends. */
-import { createReadStream } from 'node:fs';
 import { extname } from 'node:path';
 import { decodeText, notUtf8 } from '@ottla/base';
 import { type SchemaType, schemaLengthMax } from '@ottla/schema-formats';
-import { inputError } from '../files/input-file.ts';
+import { readUpTo } from '../files/input-file.ts';
 import { UsageError } from '../usage-error.ts';
 
 const bytesMax = 4 * schemaLengthMax;
@@ -21,25 +20,11 @@ export async function readSchemaFile(
   path: string,
   type: SchemaType | undefined,
 ): Promise<{ type: SchemaType; schema: string }> {
-  const schema = textOf(await bytesOf(path), path).replace(/\r\n?/g, '\n');
-  return { schema, type: type ?? typesByEnding.get(extname(path).toLowerCase()) ?? typeOfText(schema) };
-}
-
-async function bytesOf(path: string): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  let length = 0;
-  try {
-    for await (const chunk of (path === '-' ? process.stdin : createReadStream(path)) as AsyncIterable<Buffer>) {
-      chunks.push(chunk);
-      length += chunk.length;
-      if (length > bytesMax) break;
-    }
-  } catch (error) {
-    throw inputError(path === '-' ? undefined : path, error);
-  }
-  if (length > bytesMax)
+  const bytes = await readUpTo(path === '-' ? undefined : path, bytesMax);
+  if (bytes.length > bytesMax)
     throw new UsageError(`${path} is too large: a schema has at most ${schemaLengthMax} characters`);
-  return Buffer.concat(chunks);
+  const schema = textOf(bytes, path).replace(/\r\n?/g, '\n');
+  return { schema, type: type ?? typesByEnding.get(extname(path).toLowerCase()) ?? typeOfText(schema) };
 }
 
 function textOf(bytes: Buffer, path: string): string {

@@ -2,7 +2,6 @@
 import { type NumberSetting, parseTypedSetting } from '@ottla/base';
 import { InvalidArgumentError } from 'commander';
 
-/** Reads a whole number of at least `least`. */
 export function wholeNumber(least: number): (text: string) => number {
   return (text) => atLeast(least, plainNumber(text), 'a whole number');
 }

@@ -2,6 +2,8 @@
 import { printableJson } from '@ottla/base';
 import { UsageError } from '../usage-error.ts';
 
+export type Bytes = Uint8Array | null;
+
 /** A record as `consume` receives it. */
 export interface FormattedRecord {
   readonly topic: string;

@@ -2,8 +2,6 @@
 import type { PartitionDescription } from '@ottla/admin';
 import type { UnreachablePartition } from '@ottla/consumer';
 
-export { nodesText, partitionsByTopicText, partitionsText } from '@ottla/base';
-
 /** `broker 2`, `brokers 2, 3`, `an unknown broker`. */
 export function brokersText(nodeIds: readonly number[]): string {
   if (nodeIds.length === 0) return 'an unknown broker';

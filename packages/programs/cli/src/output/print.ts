@@ -50,3 +50,14 @@ export function progressOutput(): { readonly isTerminal: boolean; write(text: st
 function linesText(lines: readonly string[]): string {
   return lines.map((line) => `${printable(line)}\n`).join('');
 }
+
+/** Makes Ctrl-C end the process with a sentence about its consequence. Returns the function that ends this. */
+export function exitAtInterrupt(consequence: () => string): () => void {
+  const interrupt = (): void => {
+    noticeInterruption(consequence());
+    process.exit(130);
+  };
+  // A wrapper such as `timeout` sends the signal twice. Without a listener, the second one would end the process before its message.
+  process.on('SIGINT', interrupt);
+  return () => process.off('SIGINT', interrupt);
+}

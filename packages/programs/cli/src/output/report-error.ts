@@ -1,5 +1,4 @@
-import { isError, RpcError } from '@ottla/base';
-import { plainMessage } from './plain-message.ts';
+import { isError, messageOf, RpcError } from '@ottla/base';
 import { jsonText, notice } from './print.ts';
 
 /**
@@ -30,4 +29,9 @@ function withStartAdvice(message: string, error: unknown, servers: string): stri
     plainMessage(call),
     `no node listens on port ${port} of localhost; run "ottla start" and wait until it is ready. If a node runs already, give its gRPC address in --bootstrap-server; a node with --join and "ottla demo" print theirs when they start. For an embedded node, give its directory in --data-dir`,
   );
+}
+
+/** `/ottla.v1.Topics/List did not reach a node` becomes `the request did not reach a node`. */
+export function plainMessage(error: unknown): string {
+  return messageOf(error).replace(/(?<!\S)(?:the method )?\/ottla(?:\.\w+)+\/\w+/g, 'the request');
 }

@@ -24,9 +24,13 @@ const wide =
 const combining = /[\p{Mn}\p{Me}\p{Cf}]/gu;
 const plain = /^[ -~]*$/;
 
-/** The width of a text in columns. */
 function widthOf(text: string): number {
   if (plain.test(text)) return text.length;
   const letters = text.replace(combining, '');
   return Array.from(letters).length + (letters.match(wide)?.length ?? 0);
+}
+
+/** A negative number stands for an unknown one. */
+export function knownOrDash(value: number): number | string {
+  return value < 0 ? '-' : value;
 }

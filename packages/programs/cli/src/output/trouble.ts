@@ -1,7 +1,7 @@
 /** Reports on standard error which partitions cannot be read or written while a client retries. */
-import { ThrottledRepeater } from '@ottla/base';
+import { partitionsText, ThrottledRepeater } from '@ottla/base';
 import type { UnreachablePartition } from '@ottla/consumer';
-import { brokersText, byBrokers, partitionsText } from './partition-list.ts';
+import { brokersText, byBrokers } from './partition-list.ts';
 
 /** Milliseconds after which an unavailable partition is reported. A change of its leader takes less time. */
 const noticeAfterMs = 1_000;
@@ -22,7 +22,6 @@ export class Fault {
     this.#nowMs = nowMs;
   }
 
-  /** Checks the partitions that are unavailable now. */
   check(unreachable: readonly UnreachablePartition[]): void {
     const groups = byBrokers(unreachable.filter(({ forMs }) => forMs >= noticeAfterMs));
     for (const [brokers, notice] of this.#notices) {

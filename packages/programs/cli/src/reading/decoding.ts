@@ -3,10 +3,8 @@ import { messageOf, printableJson } from '@ottla/base';
 import type { Deserializer } from '@ottla/consumer';
 import { schemaHeaderNames } from '@ottla/schema-formats';
 import { fromRegistry, type SchemaRegistry } from '@ottla/schemas';
-import { type RecordFormat, recordJson } from '../output/format.ts';
+import { type Bytes, type RecordFormat, recordJson } from '../output/format.ts';
 import { notice } from '../output/print.ts';
-
-type Bytes = Uint8Array | null;
 
 export interface Decoding {
   readonly deserializers?: {

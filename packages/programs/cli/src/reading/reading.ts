@@ -5,9 +5,9 @@
  *     beginning (paused) ──start and end are known──▶ being read ──position at the end──▶ done
  *         `──── not known in time ────▶ abandoned ◀──── unreachable for too long ────'
  */
-import { messageOf } from '@ottla/base';
+import { messageOf, partitionsText } from '@ottla/base';
 import type { Consumer, LastRecords, OffsetAndTimestamp, TopicPartition } from '@ottla/consumer';
-import { brokersText, byBrokers, partitionsText } from '../output/partition-list.ts';
+import { brokersText, byBrokers } from '../output/partition-list.ts';
 import { UsageError } from '../usage-error.ts';
 
 /** The range to read. Without an offset and a timestamp, the consumer's reset policy determines the start. */

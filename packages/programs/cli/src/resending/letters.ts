@@ -1,11 +1,10 @@
 /** Reads a range of dead letters, and decides where each one goes. */
 import { deadLetters, messageOf, silentLogger } from '@ottla/base';
 import { Consumer, type ConsumerOptions, type ConsumerRecord, type TopicPartition } from '@ottla/consumer';
+import type { Bytes } from '../output/format.ts';
 import { notice } from '../output/print.ts';
 import { Fault } from '../output/trouble.ts';
 import { Reading } from '../reading/reading.ts';
-
-type Bytes = Uint8Array | null;
 
 export interface ReadLetter extends ConsumerRecord<Bytes, Bytes> {
   /** The offset after the previous letter. The offsets in between have no record, as with the markers of transactions. */

@@ -1,6 +1,7 @@
 /** One run of `ottla record resend`. It reads the letters twice: to check and count them, and then to write them. */
 import { messageOf } from '@ottla/base';
 import type { Producer } from '@ottla/producer';
+import type { Bytes } from '../output/format.ts';
 import type { Progress } from '../output/progress.ts';
 import { destinationOf, isHollow, originalOf, type ReadLetter } from './letters.ts';
 import type { ResentOffsets } from './resent-offsets.ts';
@@ -24,8 +25,6 @@ export interface Tally {
   /** Letters whose partition no longer exists, so that their key decides. */
   withoutPartition: number;
 }
-
-type Bytes = Uint8Array | null;
 
 export type Producers = Readonly<Record<'none' | 'gzip', Producer<Bytes, Bytes>>>;
 

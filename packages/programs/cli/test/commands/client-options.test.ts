@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { clientCommand } from '../../src/commands/client-options.ts';
 
 function serverFrom(...flags: readonly string[]): unknown {
-  const command = clientCommand(new Command('list'))
+  const command = clientCommand(new Command('ottla'), 'list')
     .exitOverride()
     .configureOutput({ writeErr: () => undefined });
   return command.parse(flags, { from: 'user' }).opts()['bootstrapServer'];

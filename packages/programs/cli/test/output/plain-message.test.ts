@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { plainMessage } from '../../src/output/plain-message.ts';
+import { plainMessage } from '../../src/output/report-error.ts';
 
 test('a message for operators has no path of a gRPC method', () => {
   const error = new Error('list topics: /ottla.v1.Topics/ListTopics did not reach a node: /data/ottla.v1/x');
