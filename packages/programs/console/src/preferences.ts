@@ -18,7 +18,6 @@ export function switchTheme(): void {
   store(themeKey, theme);
 }
 
-/** Returns the new zone. */
 export function switchZone(): Zone {
   chooseZone(zone() === 'UTC' ? 'local' : 'UTC');
   store(zoneKey, zone());

@@ -9,8 +9,8 @@ import { visible } from '../text/bytes.ts';
 import { Action, FormDialog, Opener } from '../ui/dialog.tsx';
 import { Field, Row, Select, type Values } from '../ui/fields.tsx';
 import { Card, Page, Tabs } from '../ui/page.tsx';
-import { Badge, Loaded, Notice } from '../ui/states.tsx';
-import { List } from '../ui/table.tsx';
+import { Badge, Notice } from '../ui/states.tsx';
+import { LoadedList } from '../ui/table.tsx';
 
 type Acl = RestResponse<'listAcls'>['acls'][number];
 type NewAcl = RestInput<'createAcl'>;
@@ -58,29 +58,26 @@ export function AccessPage({ view }: { readonly view: string }): ReactNode {
 function Users(): ReactNode {
   const query = useApi<RestResponse<'listUsers'>>('api/v1/users');
   return (
-    <Loaded query={query}>
-      {({ users }) => (
-        <List
-          noun="users"
-          rows={users}
-          textOf={({ name }) => name}
-          hint="Users with a password are listed here. They can log in where a listener requires it."
-          columns={[
-            [
-              'Name',
-              ({ name }) => (
-                <a className="name" href={link(['access', 'acls'], { acls: `User:${name}` })}>
-                  {visible(name)}
-                </a>
-              ),
-              'wide',
-            ],
-            ['Mechanisms', ({ mechanisms }) => mechanisms.map((one) => <Badge key={one}>{one}</Badge>)],
-            ['Actions', ({ name }) => <UserActions name={name} />, 'actions'],
-          ]}
-        />
-      )}
-    </Loaded>
+    <LoadedList
+      noun="users"
+      query={query}
+      rowsOf={({ users }) => users}
+      textOf={({ name }) => name}
+      hint="Users with a password are listed here. They can log in where a listener requires it."
+      columns={[
+        [
+          'Name',
+          ({ name }) => (
+            <a className="name" href={link(['access', 'acls'], { acls: `User:${name}` })}>
+              {visible(name)}
+            </a>
+          ),
+          'wide',
+        ],
+        ['Mechanisms', ({ mechanisms }) => mechanisms.map((one) => <Badge key={one}>{one}</Badge>)],
+        ['Actions', ({ name }) => <UserActions name={name} />, 'actions'],
+      ]}
+    />
   );
 }
 
@@ -188,37 +185,31 @@ function Acls(): ReactNode {
     );
   };
   return (
-    <Loaded query={query}>
-      {({ acls }) => (
-        <List
-          noun="ACLs"
-          rows={acls}
-          textOf={ruleOf}
-          keyOf={(acl) => JSON.stringify(acl)}
-          hint="An ACL allows or denies a user an operation on a resource."
-          columns={[
-            ['Principal', ({ principal }) => visible(principal)],
-            [
-              'Permission',
-              ({ permission }) => <Badge tone={permission === 'allow' ? 'good' : 'bad'}>{permission}</Badge>,
-            ],
-            ['Operation', ({ operation }) => operation],
-            ['Type', ({ resourceType }) => resourceType],
-            [
-              'Resource',
-              ({ resourceName, pattern }) => (
-                <>
-                  <code>{visible(resourceName)}</code> {pattern === 'prefixed' && <Badge>prefix</Badge>}
-                </>
-              ),
-              'wide',
-            ],
-            ['Host', ({ host }) => <code>{host}</code>],
-            ['Actions', remove, 'actions'],
-          ]}
-        />
-      )}
-    </Loaded>
+    <LoadedList
+      noun="ACLs"
+      query={query}
+      rowsOf={({ acls }) => acls}
+      textOf={ruleOf}
+      keyOf={(acl) => JSON.stringify(acl)}
+      hint="An ACL allows or denies a user an operation on a resource."
+      columns={[
+        ['Principal', ({ principal }) => visible(principal)],
+        ['Permission', ({ permission }) => <Badge tone={permission === 'allow' ? 'good' : 'bad'}>{permission}</Badge>],
+        ['Operation', ({ operation }) => operation],
+        ['Type', ({ resourceType }) => resourceType],
+        [
+          'Resource',
+          ({ resourceName, pattern }) => (
+            <>
+              <code>{visible(resourceName)}</code> {pattern === 'prefixed' && <Badge>prefix</Badge>}
+            </>
+          ),
+          'wide',
+        ],
+        ['Host', ({ host }) => <code>{host}</code>],
+        ['Actions', remove, 'actions'],
+      ]}
+    />
   );
 }
 

@@ -5,11 +5,11 @@ import { path, send, useApi } from '../api.ts';
 import type { Permission } from '../permissions.ts';
 import type { RestResponse } from '../rest-types.ts';
 import { visible } from '../text/bytes.ts';
-import { refuseShortRetention } from '../text/configs.ts';
 import { exactDuration, size } from '../text/format.ts';
+import { refuseShortRetention } from '../text/properties.ts';
 import { Field, type Values } from '../ui/fields.tsx';
-import { Badge, Loaded } from '../ui/states.tsx';
-import { List } from '../ui/table.tsx';
+import { Badge } from '../ui/states.tsx';
+import { LoadedList } from '../ui/table.tsx';
 import { JudgedAction, type Subject } from './topic-uses.tsx';
 
 export type Config = RestResponse<'describeTopicConfigs'>['configs'][number];
@@ -18,7 +18,6 @@ interface Owner {
   readonly subject: Subject;
   /** Selects configs by their names. Default: all. */
   readonly isListed?: (name: string) => boolean;
-  /** The permissions for a change. */
   readonly needs: readonly Permission[];
 }
 
@@ -30,24 +29,21 @@ export function Configs(owner: Owner): ReactNode {
   const query = useApi<RestResponse<'describeTopicConfigs'>>(targetOf(owner));
   const isOwn = ({ source }: Config): number => Number(source === sourceOf(owner));
   return (
-    <Loaded query={query}>
-      {({ configs }) => (
-        <List
-          noun="configs"
-          rows={configs
-            .filter(({ name }) => owner.isListed?.(name) ?? true)
-            .sort((one, other) => isOwn(other) - isOwn(one))}
-          textOf={({ name }) => name}
-          hint=""
-          columns={[
-            ['Name', ({ name, documentation }) => <code title={documentation}>{name}</code>],
-            ['Value', (config) => <ConfigValue config={config} />, 'wide'],
-            ['Set by', (config) => <ConfigSource config={config} own={sourceOf(owner)} />],
-            ['Actions', (config) => !config.readOnly && <EditConfig owner={owner} config={config} />, 'actions'],
-          ]}
-        />
-      )}
-    </Loaded>
+    <LoadedList
+      noun="configs"
+      query={query}
+      rowsOf={({ configs }) =>
+        configs.filter(({ name }) => owner.isListed?.(name) ?? true).sort((one, other) => isOwn(other) - isOwn(one))
+      }
+      textOf={({ name }) => name}
+      hint=""
+      columns={[
+        ['Name', ({ name, documentation }) => <code title={documentation}>{name}</code>],
+        ['Value', (config) => <ConfigValue config={config} />, 'wide'],
+        ['Set by', (config) => <ConfigSource config={config} own={sourceOf(owner)} />],
+        ['Actions', (config) => !config.readOnly && <EditConfig owner={owner} config={config} />, 'actions'],
+      ]}
+    />
   );
 }
 

@@ -6,8 +6,8 @@ import type { ConnectorGroup, ConnectorTopicLists } from '../generated/connect-t
 import { visible } from '../text/bytes.ts';
 import { count, duration, sentence, sumOf, unknown } from '../text/format.ts';
 import { Card, NameLink } from '../ui/page.tsx';
-import { Badge, Incomplete, Loaded } from '../ui/states.tsx';
-import { type Column, List } from '../ui/table.tsx';
+import { Badge, Incomplete } from '../ui/states.tsx';
+import { type Column, LoadedList } from '../ui/table.tsx';
 import type { Config } from './connector-form.tsx';
 import type { Group } from './groups.tsx';
 
@@ -38,21 +38,18 @@ export function ConnectorTopics({ name, config, isSink }: TopicsProps): ReactNod
   return (
     <Card title="Topics" actions={groupLink}>
       <Incomplete because={failure === null ? undefined : `The lag is unknown. ${sentence(failure.message)}`} />
-      <Loaded query={active}>
-        {(all) => (
-          <List
-            noun="topics"
-            rows={topicsOf(all[name]?.topics ?? [])}
-            textOf={(topic) => topic}
-            hint="A topic is listed when the connector has used it."
-            columns={[
-              ['Topic', (topic) => <NameLink to="topics" name={topic} />, 'wide'],
-              ['Use', purposeOf],
-              ...(isSink ? lagColumns(group) : []),
-            ]}
-          />
-        )}
-      </Loaded>
+      <LoadedList
+        noun="topics"
+        query={active}
+        rowsOf={(all) => topicsOf(all[name]?.topics ?? [])}
+        textOf={(topic) => topic}
+        hint="A topic is listed when the connector has used it."
+        columns={[
+          ['Topic', (topic) => <NameLink to="topics" name={topic} />, 'wide'],
+          ['Use', purposeOf],
+          ...(isSink ? lagColumns(group) : []),
+        ]}
+      />
     </Card>
   );
 }

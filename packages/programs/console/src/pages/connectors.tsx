@@ -1,6 +1,6 @@
 /** The connectors of Connect, through the node's `/connect`. */
 import type { ReactNode } from 'react';
-import { go, link } from '../address.ts';
+import { link } from '../address.ts';
 import { path, send, statusOf, useApi } from '../api.ts';
 import type { ConnectorStatus, ExpandedConnector, StateOf } from '../generated/connect-types.ts';
 import { permissionsRefreshMs } from '../limits.ts';
@@ -8,10 +8,10 @@ import type { Permission } from '../permissions.ts';
 import type { RestResponse } from '../rest-types.ts';
 import { visible } from '../text/bytes.ts';
 import { count, counted, sentence, unknown } from '../text/format.ts';
-import { Action, Opener, QuickAction } from '../ui/dialog.tsx';
+import { DeleteAction, Opener, QuickAction } from '../ui/dialog.tsx';
 import { Card, Facts, NameLink, Page } from '../ui/page.tsx';
 import { Badge, Empty, Loaded, Notice, type Tone } from '../ui/states.tsx';
-import { List, Table } from '../ui/table.tsx';
+import { LoadedList, Table } from '../ui/table.tsx';
 import { type Config, ConnectorForm } from './connector-form.tsx';
 import { ConnectorTopics } from './connector-topics.tsx';
 
@@ -55,38 +55,34 @@ export function ConnectorsPage(): ReactNode {
     </Opener>
   );
   const list = (
-    <Loaded query={query}>
-      {(all) => (
-        <List
-          noun="connectors"
-          rows={Object.entries(all).map(([name, one]) => ({ name, ...one }))}
-          textOf={({ name }) => name}
-          hint="A connector copies records between topics and a database, files or a service."
-          columns={[
-            ['Name', ({ name }) => <NameLink to="connectors" name={name} />],
-            [
-              'State',
-              ({ status }) => (
-                <>
-                  <State state={stateOf(status)} />
-                  {warningsOf(status).length > 0 && (
-                    <Badge tone="warning">{counted(warningsOf(status).length, 'warning')}</Badge>
-                  )}
-                </>
-              ),
-            ],
-            ['Plug-in', ({ info }) => <code>{info.config['connector.class']?.split('.').at(-1)}</code>],
-            ['Last failure', ({ status }) => causeOf(status)?.slice(0, 160) ?? unknown, 'wide'],
-            [
-              'Tasks running',
-              ({ status: { tasks } }) =>
-                `${tasks.filter(({ state }) => state === 'RUNNING').length} of ${tasks.length}`,
-              'number',
-            ],
-          ]}
-        />
-      )}
-    </Loaded>
+    <LoadedList
+      noun="connectors"
+      query={query}
+      rowsOf={(all) => Object.entries(all).map(([name, one]) => ({ name, ...one }))}
+      textOf={({ name }) => name}
+      hint="A connector copies records between topics and a database, files or a service."
+      columns={[
+        ['Name', ({ name }) => <NameLink to="connectors" name={name} />],
+        [
+          'State',
+          ({ status }) => (
+            <>
+              <State state={stateOf(status)} />
+              {warningsOf(status).length > 0 && (
+                <Badge tone="warning">{counted(warningsOf(status).length, 'warning')}</Badge>
+              )}
+            </>
+          ),
+        ],
+        ['Plug-in', ({ info }) => <code>{info.config['connector.class']?.split('.').at(-1)}</code>],
+        ['Last failure', ({ status }) => causeOf(status)?.slice(0, 160) ?? unknown, 'wide'],
+        [
+          'Tasks running',
+          ({ status: { tasks } }) => `${tasks.filter(({ state }) => state === 'RUNNING').length} of ${tasks.length}`,
+          'number',
+        ],
+      ]}
+    />
   );
   const setUp = (
     <Empty icon="connectors" title="Connect is not set up">
@@ -197,7 +193,6 @@ function Actions({
   const managesConnectors = useManagesConnectors();
   const call = (method: string, rest: string, done: string) => async (): Promise<string> => {
     await send(method, target + rest);
-    if (method === 'DELETE') go(link(['connectors']));
     return `${done} connector ${name}.`;
   };
   const isHalted = ['PAUSED', 'STOPPED'].includes(status.connector.state);
@@ -207,14 +202,13 @@ function Actions({
   const loss = `Its tasks stop, and its configuration is lost, with the secrets in it. Topics and their records stay.${slot}`;
   return (
     <>
-      <Action
-        label="Delete connector"
+      <DeleteAction
+        noun="connector"
+        name={name}
         needs={managesConnectors}
-        variant="danger"
-        title={`Delete connector ${name}`}
-        submit="Delete"
+        target={target}
+        next={link(['connectors'])}
         loss={loss}
-        run={call('DELETE', '', 'Deleted')}
       />
       <QuickAction
         label={isHalted ? 'Resume' : 'Pause'}

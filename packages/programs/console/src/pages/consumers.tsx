@@ -3,12 +3,12 @@ import type { ReactNode } from 'react';
 import { path, useApi } from '../api.ts';
 import { sumOf } from '../text/format.ts';
 import { Card, NameLink } from '../ui/page.tsx';
-import { Incomplete, Loaded } from '../ui/states.tsx';
-import { List, numberColumn } from '../ui/table.tsx';
+import { Loaded } from '../ui/states.tsx';
+import { LoadedList, numberColumn } from '../ui/table.tsx';
 import { GroupState } from './groups.tsx';
 import { HistoryChart, useHistory } from './history.tsx';
 import { QueueList, type Queues } from './queues.tsx';
-import { type GroupLag, type Lags, lagColumnsOf } from './summaries.ts';
+import { type GroupLag, incompleteLags, type Lags, lagColumnsOf } from './summaries.ts';
 
 /** The refresh interval. It is long, because each request visits every group. */
 const slowMs = 5_000;
@@ -33,25 +33,20 @@ export function Consumers({ topic }: { readonly topic: string }): ReactNode {
         </Card>
       </div>
       <Card title="Consumer groups">
-        <Loaded query={lags}>
-          {({ groups, incompleteBecause }) => (
-            <>
-              <Incomplete because={incompleteBecause ?? groups.find((group) => group.unknownBecause)?.unknownBecause} />
-              <List
-                noun="groups"
-                rows={groups}
-                textOf={({ groupId }) => groupId}
-                hint="A group is listed when it has a member or a committed offset in this topic."
-                columns={[
-                  ['Name', ({ groupId }) => <NameLink to="groups" name={groupId} />, 'wide', ({ groupId }) => groupId],
-                  ['State', ({ state }) => <GroupState state={state} />, undefined, ({ state }) => state],
-                  numberColumn<GroupLag>('Members', ({ memberCount }) => memberCount),
-                  ...lagColumnsOf<GroupLag>((group) => group),
-                ]}
-              />
-            </>
-          )}
-        </Loaded>
+        <LoadedList
+          noun="groups"
+          query={lags}
+          rowsOf={({ groups }) => groups}
+          incompleteOf={incompleteLags}
+          textOf={({ groupId }) => groupId}
+          hint="A group is listed when it has a member or a committed offset in this topic."
+          columns={[
+            ['Name', ({ groupId }) => <NameLink to="groups" name={groupId} />, 'wide', ({ groupId }) => groupId],
+            ['State', ({ state }) => <GroupState state={state} />, undefined, ({ state }) => state],
+            numberColumn<GroupLag>('Members', ({ memberCount }) => memberCount),
+            ...lagColumnsOf<GroupLag>((group) => group),
+          ]}
+        />
       </Card>
       {(queues.length > 0 || all.error !== null) && (
         <Card title="Queues">

@@ -8,11 +8,11 @@ import type { RestInput, RestResponse } from '../rest-types.ts';
 import { base64Of, bytesOf, visible } from '../text/bytes.ts';
 import { count, duration } from '../text/format.ts';
 import { DataView, Preview } from '../ui/code.tsx';
-import { Action, Dialog, FormDialog, Opener } from '../ui/dialog.tsx';
-import { Field, TextArea, type Values, valuesOf } from '../ui/fields.tsx';
+import { Action, DeleteAction, Dialog, FormDialog, Opener } from '../ui/dialog.tsx';
+import { Field, Form, InternalSwitch, TextArea, type Values } from '../ui/fields.tsx';
 import { Card, Facts, Page, Tabs } from '../ui/page.tsx';
 import { Badge, Incomplete, Loaded } from '../ui/states.tsx';
-import { List } from '../ui/table.tsx';
+import { List, LoadedList } from '../ui/table.tsx';
 
 type Contest = RestResponse<'listLocks'>['locks'][number];
 
@@ -41,16 +41,10 @@ export function CoordinationPage({ view }: { readonly view: string }): ReactNode
 function Prefix(): ReactNode {
   const prefix = useAddress().query.get('prefix') ?? '';
   return (
-    <form
-      className="toolbar"
-      onSubmit={(event) => {
-        event.preventDefault();
-        go(linkWith({ prefix: valuesOf(event.currentTarget)('prefix') }));
-      }}
-    >
+    <Form className="toolbar" run={(values) => go(linkWith({ prefix: values('prefix') }))}>
       <input key={prefix} name="prefix" aria-label="Prefix" placeholder="Prefix" defaultValue={prefix} />
       <button type="submit">List</button>
-    </form>
+    </Form>
   );
 }
 
@@ -61,16 +55,7 @@ function Keys(): ReactNode {
   const refusal = useRefusal({ needs: [['read', 'key']] });
   const withInternal = address.has('internal');
   const hidden = withInternal ? 0 : (query.data?.keys.filter(isInternal).length ?? 0);
-  const tools = (
-    <label className="check">
-      <input
-        type="checkbox"
-        checked={withInternal}
-        onChange={() => go(linkWith({ internal: withInternal ? undefined : 1 }))}
-      />
-      Internal keys{hidden > 0 && `, ${count(hidden)} hidden`}
-    </label>
-  );
+  const tools = <InternalSwitch label={`Internal keys${hidden > 0 ? `, ${count(hidden)} hidden` : ''}`} />;
   return (
     <>
       {(address.has('prefix') || query.error !== null || query.data?.isComplete === false) && <Prefix />}
@@ -117,14 +102,9 @@ function Keys(): ReactNode {
 function KeyDrawer({ name }: { readonly name: string }): ReactNode {
   const target = path`api/v1/key?path=${name}`;
   const query = useApi<RestResponse<'getKey'>>(target);
-  const close = (): void => go(linkWith({ key: undefined }));
-  const remove = async (): Promise<string> => {
-    await send('DELETE', target);
-    close();
-    return `Deleted key ${name}.`;
-  };
+  const closed = linkWith({ key: undefined });
   return (
-    <Dialog title={name} kind="drawer" onClose={close}>
+    <Dialog title={name} kind="drawer" onClose={() => go(closed)}>
       <div className="fields">
         <Loaded query={query}>
           {(key) => (
@@ -134,14 +114,13 @@ function KeyDrawer({ name }: { readonly name: string }): ReactNode {
               />
               <DataView title="Value" data={key} />
               <div className="actions">
-                <Action
-                  label="Delete key"
+                <DeleteAction
+                  noun="key"
+                  name={name}
                   needs={[['delete', 'key', name]]}
-                  variant="danger"
-                  title={`Delete key ${name}`}
-                  submit="Delete"
+                  target={target}
+                  next={closed}
                   loss="Its value is lost, and programs that watch it see the deletion."
-                  run={remove}
                 />
                 <Opener label="Edit" needs={[['write', 'key', name]]}>
                   {(done) => <KeyForm existing={key} onClose={done} />}
@@ -198,41 +177,36 @@ function Contests({ kind }: { readonly kind: 'locks' | 'elections' }): ReactNode
   return (
     <>
       {(prefix !== '' || query.error !== null || query.data?.isComplete === false) && <Prefix />}
-      <Loaded query={query}>
-        {(data) => (
-          <>
-            <Incomplete because={tooMany(data.isComplete)} />
-            <List
-              noun={kind}
-              rows={data[kind]}
-              textOf={({ name }) => name}
-              hint={
-                kind === 'locks'
-                  ? 'A lock is listed while a program holds it.'
-                  : 'An election is listed while it has a candidate.'
-              }
-              columns={[
-                ['Name', ({ name }) => visible(name)],
-                [kind === 'locks' ? 'Holder' : 'Leader', ({ leader }) => visible(leader.owner)],
-                ['Value', ({ leader }) => <Preview data={leader} />, 'wide'],
-                [
-                  kind === 'locks' ? 'Held for' : 'Leading for',
-                  ({ leader: { leads } }) => `${leads?.atLeast === true ? '≥ ' : ''}${duration(leads?.ms)}`,
-                  'number',
-                ],
-                ['Token', ({ leader }) => count(leader.token), 'number'],
-                ['Waiting', ({ waitingCount }) => count(waitingCount), 'number'],
-                // Keyed by session, so that an open dialog closes when the holder changes, and cannot end the next holder's session.
-                [
-                  'Actions',
-                  (contest) => <EndSession key={contest.leader.sessionId} kind={kind} contest={contest} />,
-                  'actions',
-                ],
-              ]}
-            />
-          </>
-        )}
-      </Loaded>
+      <LoadedList
+        noun={kind}
+        query={query}
+        rowsOf={(data) => data[kind]}
+        incompleteOf={({ isComplete }) => tooMany(isComplete)}
+        textOf={({ name }) => name}
+        hint={
+          kind === 'locks'
+            ? 'A lock is listed while a program holds it.'
+            : 'An election is listed while it has a candidate.'
+        }
+        columns={[
+          ['Name', ({ name }) => visible(name)],
+          [kind === 'locks' ? 'Holder' : 'Leader', ({ leader }) => visible(leader.owner)],
+          ['Value', ({ leader }) => <Preview data={leader} />, 'wide'],
+          [
+            kind === 'locks' ? 'Held for' : 'Leading for',
+            ({ leader: { leads } }) => `${leads?.atLeast === true ? '≥ ' : ''}${duration(leads?.ms)}`,
+            'number',
+          ],
+          ['Token', ({ leader }) => count(leader.token), 'number'],
+          ['Waiting', ({ waitingCount }) => count(waitingCount), 'number'],
+          // Keyed by session, so that an open dialog closes when the holder changes, and cannot end the next holder's session.
+          [
+            'Actions',
+            (contest) => <EndSession key={contest.leader.sessionId} kind={kind} contest={contest} />,
+            'actions',
+          ],
+        ]}
+      />
     </>
   );
 }

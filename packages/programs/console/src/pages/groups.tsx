@@ -2,13 +2,13 @@
 
 import { useQuery } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
-import { go, link } from '../address.ts';
+import { link } from '../address.ts';
 import { path, send, useApi } from '../api.ts';
 import { pageRows, sortedRefreshMs } from '../limits.ts';
 import type { RestResponse } from '../rest-types.ts';
 import { visible } from '../text/bytes.ts';
 import { count, counted, duration, sumOf, unknown } from '../text/format.ts';
-import { Action } from '../ui/dialog.tsx';
+import { DeleteAction } from '../ui/dialog.tsx';
 import { Card, Facts, NameLink, Page } from '../ui/page.tsx';
 import { useSorting } from '../ui/sorting.ts';
 import { Badge, Incomplete, Loaded, Notice, SortFailure } from '../ui/states.tsx';
@@ -121,27 +121,22 @@ function columnsOf(lags: readonly GroupLag[] | undefined): Column<GroupSummary>[
 }
 
 export function GroupPage({ name }: { readonly name: string }): ReactNode {
-  const query = useApi<Group>(path`api/v1/groups/${name}`);
+  const target = path`api/v1/groups/${name}`;
+  const query = useApi<Group>(target);
   const group = query.data;
-  const remove = async (): Promise<string> => {
-    await send('DELETE', path`api/v1/groups/${name}`);
-    go(link(['groups']));
-    return `Deleted group ${name}.`;
-  };
   const actions = group && (
     <>
-      <Action
-        label="Delete group"
+      <DeleteAction
+        noun="group"
+        name={name}
         needs={[['delete', 'group', name]]}
-        variant="danger"
-        title={`Delete group ${name}`}
-        submit="Delete"
+        target={target}
+        next={link(['groups'])}
         loss={
           isQueue(group)
             ? 'This deletes which jobs are finished, delayed and dead. A worker that returns may skip jobs or run them again.'
             : `This deletes ${counted(group.offsets.length, 'committed offset')}. A consumer that returns may skip records or read them again.`
         }
-        run={remove}
       />
       {!isQueue(group) && <ResetOffsets group={name} partitions={group.offsets} />}
     </>

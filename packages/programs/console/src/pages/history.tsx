@@ -24,6 +24,9 @@ interface HistoryChartProps {
 
 const units = { recordsPerSecond: 'records/s written', lag: 'records behind' };
 
+const lowPointsRemark = (because: string | undefined): ReactNode =>
+  because !== undefined && <p className="remark">Points may be too low. {sentence(because)}</p>;
+
 export function HistoryChart({ history, figure, now }: HistoryChartProps): ReactNode {
   return (
     <Loaded query={history}>
@@ -38,9 +41,7 @@ export function HistoryChart({ history, figure, now }: HistoryChartProps): React
                 : [{ timeMs: (points.at(-1)?.timeMs ?? 0) + stepMs, value: now, isNow: true } as const]),
             ]}
           />
-          {incompleteBecause !== undefined && (
-            <p className="remark">Points may be too low. {sentence(incompleteBecause)}</p>
-          )}
+          {lowPointsRemark(incompleteBecause)}
         </>
       )}
     </Loaded>
@@ -72,9 +73,7 @@ export function JobCharts({ queue: { group, topic }, waiting }: JobChartsProps):
             <Chart unit="completed per minute" points={perMinute('completedPerSecond')} />
             <Chart unit="failed permanently per minute" tone="bad" points={perMinute('failedPerSecond')} />
             <Chart unit="waiting" tone="warning" points={[...waited, ...now]} />
-            {incompleteBecause !== undefined && (
-              <p className="remark">Points may be too low. {sentence(incompleteBecause)}</p>
-            )}
+            {lowPointsRemark(incompleteBecause)}
           </div>
         );
       }}

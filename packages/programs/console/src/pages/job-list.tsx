@@ -10,7 +10,7 @@ import { visible } from '../text/bytes.ts';
 import { count, second, sumOf, unknown } from '../text/format.ts';
 import { zoned } from '../time-zone.ts';
 import { Preview } from '../ui/code.tsx';
-import { Options, valuesOf } from '../ui/fields.tsx';
+import { Form, Menu } from '../ui/fields.tsx';
 import { Badge, Empty, Loaded } from '../ui/states.tsx';
 import { type Column, Table } from '../ui/table.tsx';
 import { JobDrawer, JobState, untilTitle } from './job.tsx';
@@ -86,24 +86,17 @@ export function JobList({ queue, hasCounts }: JobListProps): ReactNode {
         {tabOf(undefined, 'All', sumOf(stateNames.map((name) => queue[name] ?? 0)))}
         {offered.map((name) => tabOf(name, states[name].title, queue[name]))}
       </div>
-      <form
-        className="toolbar"
-        onSubmit={(event) => {
-          event.preventDefault();
-          go(linkWith({ job: valuesOf(event.currentTarget)('job').trim() }));
-        }}
-      >
+      <Form className="toolbar" run={(values) => go(linkWith({ job: values('job').trim() }))}>
         <input type="search" name="job" aria-label="Id of a job" placeholder="0-42, or a custom id" required />
         <button type="submit">Find</button>
-        <select
-          aria-label="Order"
+        <Menu
+          label="Order"
           className="last"
           value={order}
-          onChange={({ target }) => go(linkWith({ order: target.value, cursor: undefined }))}
-        >
-          <Options of={offeredOrders} />
-        </select>
-      </form>
+          choices={offeredOrders}
+          onChoose={(next) => go(linkWith({ order: next, cursor: undefined }))}
+        />
+      </Form>
       {state !== undefined && (
         <p className="remark">
           {states[state].title} jobs {states[state].meaning}.

@@ -5,7 +5,7 @@ import { loginPath } from '../request.ts';
 import { confirmSession, isSessionElsewhere, startSignIn } from '../sign-in.ts';
 import { base64Of } from '../text/bytes.ts';
 import { sentence } from '../text/format.ts';
-import { Field, type Values, valuesOf } from '../ui/fields.tsx';
+import { Field, Form, type Values } from '../ui/fields.tsx';
 import { Brand } from '../ui/icon.tsx';
 import { Notice } from '../ui/states.tsx';
 
@@ -41,13 +41,7 @@ export function LoginPage({
   };
   return (
     <main className="alone">
-      <form
-        className="card login"
-        onSubmit={(event) => {
-          event.preventDefault();
-          void logIn(valuesOf(event.currentTarget));
-        }}
-      >
+      <Form className="card login" run={(values) => void logIn(values)}>
         <Brand />
         <h1>Log in</h1>
         {notice !== false && error === undefined && <Notice>{notice}</Notice>}
@@ -73,7 +67,7 @@ export function LoginPage({
             Use a {usesToken ? 'password' : 'token'}
           </button>
         )}
-      </form>
+      </Form>
     </main>
   );
 }

@@ -20,7 +20,6 @@ export interface ResetPartition {
 
 interface ResetProps {
   readonly group: string;
-  /** The partitions of the group. */
   readonly partitions: readonly ResetPartition[];
   /** The one that is chosen at first. */
   readonly only?: ResetPartition;

@@ -10,7 +10,7 @@ import { Table } from '../ui/table.tsx';
 import { HistoryChart, useHistory } from './history.tsx';
 import { NodesCard, useNodes } from './nodes.tsx';
 import { BackupAge, useStorage } from './storage.tsx';
-import { behindText, type Lags, lagText, type Usage } from './summaries.ts';
+import { behindText, incompleteLags, type Lags, lagText, type Usage } from './summaries.ts';
 
 const topRows = 4;
 
@@ -76,12 +76,12 @@ function Lag({ lags }: { readonly lags: Reading<Lags> }): ReactNode {
     <Card title="Lag">
       <HistoryChart history={history} figure="lag" now={lags.data && sumOf(lags.data.groups.map(({ lag }) => lag))} />
       <Loaded query={lags}>
-        {({ groups, incompleteBecause }) => (
+        {(data) => (
           <>
-            <Incomplete because={incompleteBecause ?? groups.find((group) => group.unknownBecause)?.unknownBecause} />
+            <Incomplete because={incompleteLags(data)} />
             <Table
               label="Slowest groups"
-              rows={groups
+              rows={data.groups
                 .filter(({ protocolType }) => protocolType !== 'share')
                 .sort((one, other) => other.lag - one.lag)
                 .slice(0, topRows)}
@@ -111,10 +111,8 @@ function Findings(): ReactNode {
     <Card title="Doctor" actions={again}>
       <Loaded query={query}>
         {({ findings }) => {
-          const [open, passed] = [
-            findings.filter(({ level }) => level !== 'ok'),
-            findings.filter(({ level }) => level === 'ok'),
-          ];
+          const open = findings.filter(({ level }) => level !== 'ok');
+          const passed = findings.filter(({ level }) => level === 'ok');
           return (
             <>
               {open.length === 0 && <Notice tone="good">No problems and no warnings.</Notice>}

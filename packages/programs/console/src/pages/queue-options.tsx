@@ -10,8 +10,7 @@ import type { RestResponse } from '../rest-types.ts';
 import { visible } from '../text/bytes.ts';
 import { Field, type Values } from '../ui/fields.tsx';
 import { Card } from '../ui/page.tsx';
-import { Loaded } from '../ui/states.tsx';
-import { List } from '../ui/table.tsx';
+import { LoadedList } from '../ui/table.tsx';
 import { type Config, ConfigSource, Configs } from './configs.tsx';
 import { JudgedAction } from './topic-uses.tsx';
 
@@ -38,24 +37,23 @@ export function QueueOptions(props: GroupProps): ReactNode {
     <>
       <Card title="Options of the queue">
         <p className="remark">A worker that starts with other values in its code replaces these.</p>
-        <Loaded query={query}>
-          {({ configs }) => (
-            <List<Row>
-              noun="options"
-              rows={[...queueOptions].flatMap(([name, option]) =>
-                configs.filter((config) => config.name === name).map((config) => ({ config, option })),
-              )}
-              textOf={({ config, option }) => `${option.name} ${config.name}`}
-              hint=""
-              columns={[
-                ['Name', ({ config, option }) => <code title={config.name}>{option.name}</code>],
-                ['Value', ({ config }) => <code>{visible(textOf(config))}</code>, 'wide'],
-                ['Set by', ({ config }) => <ConfigSource config={config} own="group" ownLabel="queue" />],
-                ['Actions', (row) => <EditOption {...props} {...row} />, 'actions'],
-              ]}
-            />
-          )}
-        </Loaded>
+        <LoadedList
+          noun="options"
+          query={query}
+          rowsOf={({ configs }) =>
+            [...queueOptions].flatMap(([name, option]) =>
+              configs.filter((config) => config.name === name).map((config) => ({ config, option })),
+            )
+          }
+          textOf={({ config, option }) => `${option.name} ${config.name}`}
+          hint=""
+          columns={[
+            ['Name', ({ config, option }) => <code title={config.name}>{option.name}</code>],
+            ['Value', ({ config }) => <code>{visible(textOf(config))}</code>, 'wide'],
+            ['Set by', ({ config }) => <ConfigSource config={config} own="group" ownLabel="queue" />],
+            ['Actions', (row) => <EditOption {...props} {...row} />, 'actions'],
+          ]}
+        />
       </Card>
       <Card title="Other configs of its share group">
         <Configs

@@ -227,10 +227,7 @@ function DeleteQueue({ group }: { readonly group: string }): ReactNode {
 function Redrive({ queue: { group, topic, dead } }: { readonly queue: Queue }): ReactNode {
   const run = async (values: Values): Promise<string> => {
     const job = values('job').trim();
-    const body = {
-      topic,
-      ...(job === '' ? {} : ({ job } satisfies Partial<RestInput<'redrive'>>)),
-    } satisfies RestInput<'redrive'>;
+    const body: RestInput<'redrive'> = job === '' ? { topic } : { topic, job };
     const { redriven } = await send<RestResponse<'redrive'>>('POST', path`api/v1/queues/${group}/redrive`, { body });
     if (redriven === 0) throw new Error(job === '' ? 'The queue has no dead job.' : `Job ${job} is not dead.`);
     return `Gave ${counted(redriven, 'dead job')} back to ${group}.`;

@@ -10,8 +10,7 @@ import { Preview } from '../ui/code.tsx';
 import { Action, FormDialog, Opener } from '../ui/dialog.tsx';
 import { Field, Row, Select, TextArea, type Values } from '../ui/fields.tsx';
 import { Card, NameLink, Page } from '../ui/page.tsx';
-import { Loaded } from '../ui/states.tsx';
-import { List } from '../ui/table.tsx';
+import { LoadedList } from '../ui/table.tsx';
 
 type Schedule = RestResponse<'listSchedules'>['schedules'][number];
 
@@ -28,33 +27,30 @@ export function SchedulesPage(): ReactNode {
   return (
     <Page title="Schedules" actions={create}>
       <Card>
-        <Loaded query={query}>
-          {({ schedules }) => (
-            <List
-              noun="schedules"
-              rows={schedules}
-              textOf={({ topic, name }) => `${topic} ${name}`}
-              hint="A schedule adds a job to a queue, or a record to a topic, at planned times. You see those of topics that you may read."
-              columns={[
-                ['Name', ({ name }) => <span className="name">{name}</span>],
-                ['Topic', ({ topic }) => <NameLink to="topics" name={topic} />],
-                ['Times', (one) => <Times schedule={one} />],
-                ['Value', (one) => <Preview data={one} />, 'wide'],
-                [
-                  zoned('Next run'),
-                  ({ nextRunMs, lastRunMs }) => (
-                    <>
-                      <div>{second(nextRunMs)}</div>
-                      {lastRunMs !== undefined && <small>last: {second(lastRunMs)}</small>}
-                    </>
-                  ),
-                  'number',
-                ],
-                ['Actions', (one) => <Actions schedule={one} />, 'actions'],
-              ]}
-            />
-          )}
-        </Loaded>
+        <LoadedList
+          noun="schedules"
+          query={query}
+          rowsOf={({ schedules }) => schedules}
+          textOf={({ topic, name }) => `${topic} ${name}`}
+          hint="A schedule adds a job to a queue, or a record to a topic, at planned times. You see those of topics that you may read."
+          columns={[
+            ['Name', ({ name }) => <span className="name">{name}</span>],
+            ['Topic', ({ topic }) => <NameLink to="topics" name={topic} />],
+            ['Times', (one) => <Times schedule={one} />],
+            ['Value', (one) => <Preview data={one} />, 'wide'],
+            [
+              zoned('Next run'),
+              ({ nextRunMs, lastRunMs }) => (
+                <>
+                  <div>{second(nextRunMs)}</div>
+                  {lastRunMs !== undefined && <small>last: {second(lastRunMs)}</small>}
+                </>
+              ),
+              'number',
+            ],
+            ['Actions', (one) => <Actions schedule={one} />, 'actions'],
+          ]}
+        />
       </Card>
     </Page>
   );
@@ -108,10 +104,8 @@ const kinds = [
 function ScheduleForm({ existing, others, onClose }: FormProps): ReactNode {
   const [seen] = useState(existing);
   const [kind, setKind] = useState(seen?.everyMs === undefined ? 'cron' : 'every');
-  const [key, value] = [
-    editable({ value: seen?.key ?? null, valueEncoding: seen?.keyEncoding }),
-    editable(seen ?? { value: null }),
-  ];
+  const key = editable({ value: seen?.key ?? null, valueEncoding: seen?.keyEncoding });
+  const value = editable(seen ?? { value: null });
   const run = async (values: Values): Promise<string> => {
     const [topic, name] = [seen?.topic ?? values('topic').trim(), seen?.name ?? values('name').trim()];
     if (others.some((one) => one.topic === topic && one.name === name))
@@ -130,13 +124,8 @@ function ScheduleForm({ existing, others, onClose }: FormProps): ReactNode {
       headers: headersIn(values('headers')) as RestInput<'putSchedule'>['headers'],
       skipIfUnfinished: values('overlap') === 'skip',
     };
-    const { nextRunMs } = await send<RestResponse<'putSchedule'>>(
-      'PUT',
-      targetOf(topic, name) + (seen ? '?create=false' : ''),
-      {
-        body: { ...times, ...record },
-      },
-    );
+    const target = targetOf(topic, name) + (seen ? '?create=false' : '');
+    const { nextRunMs } = await send<RestResponse<'putSchedule'>>('PUT', target, { body: { ...times, ...record } });
     return `Saved schedule ${name}. Its next run is at ${second(nextRunMs)} ${zoneName()}.`;
   };
   const labelOf = (title: string, { valueEncoding }: Data): string =>

@@ -8,11 +8,11 @@ import { diffLines } from '../text/diff.ts';
 import { count, counted, unknown } from '../text/format.ts';
 import { indentedIfJson } from '../text/json.ts';
 import { Code } from '../ui/code.tsx';
-import { Action, FormDialog, Opener } from '../ui/dialog.tsx';
-import { Field, Options, Row, Select, TextArea, type Values } from '../ui/fields.tsx';
+import { Action, DeleteAction, FormDialog, Opener } from '../ui/dialog.tsx';
+import { Field, Menu, Row, Select, TextArea, type Values } from '../ui/fields.tsx';
 import { Card, Facts, NameLink, Page } from '../ui/page.tsx';
 import { Badge, Loaded, Notice } from '../ui/states.tsx';
-import { List } from '../ui/table.tsx';
+import { LoadedList } from '../ui/table.tsx';
 
 const levels = ['NONE', ...['BACKWARD', 'FORWARD', 'FULL'].flatMap((level) => [level, `${level}_TRANSITIVE`])];
 const slowMs = 30_000;
@@ -30,25 +30,22 @@ export function SchemasPage(): ReactNode {
   return (
     <Page title="Schemas" actions={register}>
       <Card>
-        <Loaded query={query}>
-          {(subjects) => (
-            <List
-              noun="subjects"
-              rows={subjects}
-              textOf={(subject) => subject}
-              hint="Register a schema here, or let a serializer do it."
-              columns={[
-                ['Subject', (subject) => <NameLink to="schemas" name={subject} />, 'wide'],
-                [
-                  'Format',
-                  (subject) => <Latest subject={subject} show={({ schemaType }) => <Badge>{schemaType}</Badge>} />,
-                ],
-                ['Latest version', (subject) => <Latest subject={subject} show={({ version }) => version} />, 'number'],
-                ['Schema id', (subject) => <Latest subject={subject} show={({ id }) => id} />, 'number'],
-              ]}
-            />
-          )}
-        </Loaded>
+        <LoadedList
+          noun="subjects"
+          query={query}
+          rowsOf={(subjects) => subjects}
+          textOf={(subject) => subject}
+          hint="Register a schema here, or let a serializer do it."
+          columns={[
+            ['Subject', (subject) => <NameLink to="schemas" name={subject} />, 'wide'],
+            [
+              'Format',
+              (subject) => <Latest subject={subject} show={({ schemaType }) => <Badge>{schemaType}</Badge>} />,
+            ],
+            ['Latest version', (subject) => <Latest subject={subject} show={({ version }) => version} />, 'number'],
+            ['Schema id', (subject) => <Latest subject={subject} show={({ id }) => id} />, 'number'],
+          ]}
+        />
       </Card>
     </Page>
   );
@@ -73,11 +70,6 @@ export function SubjectPage({ name }: { readonly name: string }): ReactNode {
   if (newest !== undefined && newest !== kept) keep(newest);
   const latest = newest ?? (kept?.subject === name ? kept : undefined);
   const level = useApi<RegistryConfigBody>(path`config/${name}?defaultToGlobal=true`, slowMs).data?.compatibilityLevel;
-  const remove = async (): Promise<string> => {
-    await send('DELETE', path`subjects/${name}`);
-    go(link(['schemas']));
-    return `Deleted subject ${name}.`;
-  };
   const setLevel = async (values: Values): Promise<string> => {
     await send('PUT', path`config/${name}`, { body: { compatibility: values('level') } });
     return `The compatibility of ${name} is ${values('level')}.`;
@@ -85,14 +77,13 @@ export function SubjectPage({ name }: { readonly name: string }): ReactNode {
   const loss = `This removes ${counted(versions.data?.length ?? 0, 'version')} from the subject, so producers cannot look them up. Stored records stay readable.`;
   const actions = latest && (
     <>
-      <Action
-        label="Delete subject"
+      <DeleteAction
+        noun="subject"
+        name={name}
         needs={[['delete', 'subject', name]]}
-        variant="danger"
-        title={`Delete subject ${name}`}
-        submit="Delete"
+        target={path`subjects/${name}`}
+        next={link(['schemas'])}
         loss={loss}
-        run={remove}
       />
       <Action
         label="Set compatibility"
@@ -149,16 +140,18 @@ function Versions({
   return (
     <Card>
       <div className="toolbar">
-        <select aria-label="Version" value={version} onChange={({ target }) => go(linkWith({ version: target.value }))}>
-          <Options of={choices('Version')} />
-        </select>
-        <select
-          aria-label="Compare with"
+        <Menu
+          label="Version"
+          value={version}
+          choices={choices('Version')}
+          onChoose={(next) => go(linkWith({ version: next }))}
+        />
+        <Menu
+          label="Compare with"
           value={compared ?? ''}
-          onChange={({ target }) => go(linkWith({ compare: target.value }))}
-        >
-          <Options of={[['', 'No comparison'], ...choices('Changes since version')]} />
-        </select>
+          choices={[['', 'No comparison'], ...choices('Changes since version')]}
+          onChoose={(compare) => go(linkWith({ compare }))}
+        />
         {shown.data?.references?.map(({ name, subject: to, version: its }) => (
           <a key={name} href={link(['schemas', to], { version: its })}>
             Uses {visible(name)}

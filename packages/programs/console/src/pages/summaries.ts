@@ -38,3 +38,6 @@ export function lagColumnsOf<Row>(sumsOf: (row: Row) => LagSums | undefined): Co
 export function repeated(parameter: string, values: readonly string[]): string {
   return new URLSearchParams(values.map((value) => [parameter, value])).toString();
 }
+
+export const incompleteLags = ({ groups, incompleteBecause }: Lags): string | undefined =>
+  incompleteBecause ?? groups.find((group) => group.unknownBecause)?.unknownBecause;

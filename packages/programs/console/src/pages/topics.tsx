@@ -1,17 +1,16 @@
 /** The list of topics. */
 
 import type { ReactNode } from 'react';
-import { go, link, linkWith, useAddress } from '../address.ts';
+import { go, link, useAddress } from '../address.ts';
 import { send, useApi } from '../api.ts';
 import { sortedRefreshMs } from '../limits.ts';
 import { onCluster } from '../permissions.ts';
 import { topicsPath } from '../request.ts';
 import type { RestInput, RestResponse } from '../rest-types.ts';
-import { refuseShortRetention } from '../text/configs.ts';
 import { count, size, unknown } from '../text/format.ts';
-import { propertiesOf } from '../text/properties.ts';
+import { propertiesOf, refuseShortRetention } from '../text/properties.ts';
 import { Action } from '../ui/dialog.tsx';
-import { Field, numberIn, Row, Select, TextArea, type Values } from '../ui/fields.tsx';
+import { Field, InternalSwitch, numberIn, Row, Select, TextArea, type Values } from '../ui/fields.tsx';
 import { Card, NameLink, Page } from '../ui/page.tsx';
 import { useSorting } from '../ui/sorting.ts';
 import { Badge, Loaded, SortFailure } from '../ui/states.tsx';
@@ -32,16 +31,7 @@ export function TopicsPage(): ReactNode {
   const usage = useApi<Usage>(sortsByUsage ? 'api/v1/cluster/usage' : undefined, sortedRefreshMs);
   const columns = columnsOf(usage.data);
   const hidden = withInternal ? 0 : (query.data?.topics.filter(({ usedBy }) => usedBy !== undefined).length ?? 0);
-  const tools = (
-    <label className="check">
-      <input
-        type="checkbox"
-        checked={withInternal}
-        onChange={() => go(linkWith({ internal: withInternal ? undefined : 1 }))}
-      />
-      Internal topics{hidden > 0 && `, also ${count(hidden)} of Streams and Connect`}
-    </label>
-  );
+  const label = `Internal topics${hidden > 0 ? `, also ${count(hidden)} of Streams and Connect` : ''}`;
   return (
     <Page title="Topics" actions={<CreateTopic />}>
       <Card>
@@ -52,7 +42,7 @@ export function TopicsPage(): ReactNode {
               noun="topics"
               rows={topics.filter(({ usedBy }) => withInternal || usedBy === undefined)}
               textOf={({ name }) => name}
-              tools={tools}
+              tools={<InternalSwitch label={label} />}
               columns={columns}
               hint="Create one, or write a record with any client. You see only topics that you have a right to."
             >

@@ -8,8 +8,8 @@ import { count, duration, exactDuration, time } from '../text/format.ts';
 import { zoned } from '../time-zone.ts';
 import { Action } from '../ui/dialog.tsx';
 import { Card, NameLink, Page } from '../ui/page.tsx';
-import { Badge, Incomplete, Loaded } from '../ui/states.tsx';
-import { List } from '../ui/table.tsx';
+import { Badge } from '../ui/states.tsx';
+import { LoadedList } from '../ui/table.tsx';
 
 export function TransactionsPage(): ReactNode {
   const all = useApi<RestResponse<'listTransactions'>>('api/v1/transactions');
@@ -17,53 +17,43 @@ export function TransactionsPage(): ReactNode {
   return (
     <Page title="Transactions">
       <Card title="Open transactions">
-        <Loaded query={all}>
-          {({ transactions, incompleteBecause }) => (
-            <>
-              <Incomplete because={incompleteBecause} />
-              <List
-                noun="transactions"
-                rows={transactions.filter(({ state }) => /^(Ongoing|Prepare)/.test(state))}
-                textOf={({ transactionalId }) => transactionalId}
-                hint="No producer has one open at this moment."
-                columns={[
-                  ['Transactional id', ({ transactionalId }) => visible(transactionalId), 'wide'],
-                  ['State', ({ state }) => <Badge tone="accent">{state}</Badge>],
-                  [zoned('Began'), ({ startTimeMs }) => time(startTimeMs), 'number'],
-                  ['Timeout', ({ timeoutMs }) => exactDuration(timeoutMs), 'number'],
-                  ['Actions', ({ transactionalId }) => <Abort id={transactionalId} />, 'actions'],
-                ]}
-              />
-            </>
-          )}
-        </Loaded>
+        <LoadedList
+          noun="transactions"
+          query={all}
+          rowsOf={({ transactions }) => transactions.filter(({ state }) => /^(Ongoing|Prepare)/.test(state))}
+          incompleteOf={({ incompleteBecause }) => incompleteBecause}
+          textOf={({ transactionalId }) => transactionalId}
+          hint="No producer has one open at this moment."
+          columns={[
+            ['Transactional id', ({ transactionalId }) => visible(transactionalId), 'wide'],
+            ['State', ({ state }) => <Badge tone="accent">{state}</Badge>],
+            [zoned('Began'), ({ startTimeMs }) => time(startTimeMs), 'number'],
+            ['Timeout', ({ timeoutMs }) => exactDuration(timeoutMs), 'number'],
+            ['Actions', ({ transactionalId }) => <Abort id={transactionalId} />, 'actions'],
+          ]}
+        />
       </Card>
       <Card title="Partitions whose readers wait">
-        <Loaded query={blocking}>
-          {({ transactions, incompleteBecause }) => (
-            <>
-              <Incomplete because={incompleteBecause} />
-              <List
-                noun="partitions"
-                rows={transactions}
-                textOf={({ topic, partition }) => `${topic}-${partition}`}
-                hint="No open transaction holds consumers of committed records back."
-                columns={[
-                  ['Topic', ({ topic }) => <NameLink to="topics" name={topic} />],
-                  [
-                    'Transactional id',
-                    ({ transactionalId }) =>
-                      transactionalId === undefined ? <Badge tone="warning">unknown</Badge> : visible(transactionalId),
-                    'wide',
-                  ],
-                  ['Partition', ({ partition }) => partition, 'number'],
-                  ['At offset', ({ startOffset }) => count(startOffset), 'number'],
-                  ['For', ({ blockingMs }) => duration(blockingMs), 'number'],
-                ]}
-              />
-            </>
-          )}
-        </Loaded>
+        <LoadedList
+          noun="partitions"
+          query={blocking}
+          rowsOf={({ transactions }) => transactions}
+          incompleteOf={({ incompleteBecause }) => incompleteBecause}
+          textOf={({ topic, partition }) => `${topic}-${partition}`}
+          hint="No open transaction holds consumers of committed records back."
+          columns={[
+            ['Topic', ({ topic }) => <NameLink to="topics" name={topic} />],
+            [
+              'Transactional id',
+              ({ transactionalId }) =>
+                transactionalId === undefined ? <Badge tone="warning">unknown</Badge> : visible(transactionalId),
+              'wide',
+            ],
+            ['Partition', ({ partition }) => partition, 'number'],
+            ['At offset', ({ startOffset }) => count(startOffset), 'number'],
+            ['For', ({ blockingMs }) => duration(blockingMs), 'number'],
+          ]}
+        />
       </Card>
     </Page>
   );

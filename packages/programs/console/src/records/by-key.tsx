@@ -1,16 +1,16 @@
 /** The records of one key, in a topic with an index: the last one, the history, and the live view. */
 import type { ReactNode } from 'react';
-import { go, link, linkWith, type Parameters, useAddress } from '../address.ts';
+import { go, link, linkWith, useAddress } from '../address.ts';
 import { ApiError, messageOf, path, useApi } from '../api.ts';
 import { indexRefreshMs } from '../limits.ts';
 import { counted, sentence } from '../text/format.ts';
-import { numberIn, Options } from '../ui/fields.tsx';
+import { Form, Menu, numberIn } from '../ui/fields.tsx';
 import { Empty, Failure, Loading, Notice } from '../ui/states.tsx';
 import { formatsIn } from './browse.ts';
 import { type KeyPage, type Lookup, useKeyHistory } from './key-history.ts';
 import { idOf } from './record.ts';
 import { RecordTable } from './record-table.tsx';
-import { Formats, PartitionOptions, useDraft, useRound } from './records.tsx';
+import { changeView, Formats, LiveSwitch, PartitionMenu, useDraft, useRound } from './records.tsx';
 
 const encodings = [
   ['text', 'Text'],
@@ -64,16 +64,12 @@ function Controls({ partitions, onLookUp }: { readonly partitions: number; reado
   const [key, setKey] = useDraft('key');
   const [encoding, setEncoding] = useDraft('encoding', 'text');
   const [at, setAt] = useDraft('at');
-  const apply = (changes: Parameters): void => go(linkWith({ cursor: undefined, direction: undefined, ...changes }));
+  const lookUp = (): void => {
+    changeView({ key, encoding, at });
+    onLookUp();
+  };
   return (
-    <form
-      className="toolbar"
-      onSubmit={(event) => {
-        event.preventDefault();
-        apply({ key, encoding, at });
-        onLookUp();
-      }}
-    >
+    <Form className="toolbar" run={lookUp}>
       <input
         type="search"
         className="grow"
@@ -84,24 +80,15 @@ function Controls({ partitions, onLookUp }: { readonly partitions: number; reado
         value={key}
         onChange={({ target }) => setKey(target.value)}
       />
-      <select aria-label="Encoding of the key" value={encoding} onChange={({ target }) => setEncoding(target.value)}>
-        <Options of={encodings} />
-      </select>
-      <select
-        aria-label="Partition"
-        value={query.get('partition') ?? ''}
-        onChange={({ target }) => apply({ partition: target.value })}
-      >
-        <PartitionOptions partitions={partitions} />
-      </select>
-      <select
-        aria-label="Order"
+      <Menu label="Encoding of the key" value={encoding} choices={encodings} onChoose={setEncoding} />
+      <PartitionMenu partitions={partitions} />
+      <Menu
+        label="Order"
         value={orderIn(query)}
         disabled={isLive}
-        onChange={({ target }) => apply({ order: target.value })}
-      >
-        <Options of={orders} />
-      </select>
+        choices={orders}
+        onChoose={(order) => changeView({ order })}
+      />
       <input
         type="number"
         min={0}
@@ -112,15 +99,8 @@ function Controls({ partitions, onLookUp }: { readonly partitions: number; reado
         onChange={({ target }) => setAt(target.value)}
       />
       <button type="submit">Look up</button>
-      <button
-        type="button"
-        className="live"
-        aria-pressed={isLive}
-        onClick={() => apply({ key, encoding, live: isLive ? undefined : 1, order: undefined, at: undefined })}
-      >
-        Live
-      </button>
-    </form>
+      <LiveSwitch changes={{ key, encoding, order: undefined, at: undefined }} />
+    </Form>
   );
 }
 

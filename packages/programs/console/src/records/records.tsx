@@ -4,7 +4,7 @@ import { go, linkWith, type Parameters, useAddress } from '../address.ts';
 import { messageOf } from '../api.ts';
 import { count, counted, second, sentence } from '../text/format.ts';
 import { timeHint, withZone, zoneName } from '../time-zone.ts';
-import { Options, valuesOf } from '../ui/fields.tsx';
+import { Form, Menu, type Values } from '../ui/fields.tsx';
 import { Badge, Empty, Failure, Loading, Notice } from '../ui/states.tsx';
 import { formatsIn, type RecordPage, type Search, type Undecoded, useLive, useSearch } from './browse.ts';
 import { Export, Resend } from './bulk.tsx';
@@ -75,35 +75,28 @@ export function useDraft(name: string, fallback = ''): readonly [string, (value:
 function Controls({ partitions, onSearch }: { readonly partitions: number; readonly onSearch: () => void }): ReactNode {
   const { query } = useAddress();
   const isLive = query.has('live');
-  const [[from, setFrom], [at, setAt], [filter, setFilter]] = [
-    useDraft('from', 'newest'),
-    useDraft('at'),
-    useDraft('filter'),
-  ];
+  const [from, setFrom] = useDraft('from', 'newest');
+  const [at, setAt] = useDraft('at');
+  const [filter, setFilter] = useDraft('filter');
   const needsPosition = !isLive && (from === 'time' || from === 'offset');
-  const apply = (changes: Parameters): void => go(linkWith({ cursor: undefined, direction: undefined, ...changes }));
+  const search = (values: Values): void => {
+    const typed = values('at').trim();
+    changeView({ from, at: from === 'time' ? withZone(typed) : typed, filter });
+    onSearch();
+  };
   return (
-    <form
-      className="toolbar"
-      onSubmit={(event) => {
-        event.preventDefault();
-        const typed = valuesOf(event.currentTarget)('at').trim();
-        apply({ from, at: from === 'time' ? withZone(typed) : typed, filter });
-        onSearch();
-      }}
-    >
-      <select
-        aria-label="Start"
+    <Form className="toolbar" run={search}>
+      <Menu
+        label="Start"
         value={isLive ? 'newest' : from}
         disabled={isLive}
-        onChange={({ target: { value } }) => {
+        choices={starts}
+        onChoose={(value) => {
           setFrom(value);
           setAt('');
-          if (value === 'newest' || value === 'oldest') apply({ from: value, at: undefined });
+          if (value === 'newest' || value === 'oldest') changeView({ from: value, at: undefined });
         }}
-      >
-        <Options of={starts} />
-      </select>
+      />
       {needsPosition && (
         <input
           name="at"
@@ -114,13 +107,7 @@ function Controls({ partitions, onSearch }: { readonly partitions: number; reado
           onChange={({ target }) => setAt(target.value)}
         />
       )}
-      <select
-        aria-label="Partition"
-        value={query.get('partition') ?? ''}
-        onChange={({ target }) => apply({ partition: target.value })}
-      >
-        <PartitionOptions partitions={partitions} />
-      </select>
+      <PartitionMenu partitions={partitions} />
       <input
         type="search"
         className="grow"
@@ -130,41 +117,49 @@ function Controls({ partitions, onSearch }: { readonly partitions: number; reado
         onChange={({ target }) => setFilter(target.value)}
       />
       <button type="submit">Search</button>
-      <button
-        type="button"
-        className="live"
-        aria-pressed={isLive}
-        onClick={() => apply({ live: isLive ? undefined : 1, from: undefined, at: undefined })}
-      >
-        Live
-      </button>
-    </form>
+      <LiveSwitch changes={{ from: undefined, at: undefined }} />
+    </Form>
   );
 }
 
-export function PartitionOptions({ partitions }: { readonly partitions: number }): ReactNode {
+/** Changes the parameters of the address, and returns to the first page. */
+export function changeView(changes: Parameters): void {
+  go(linkWith({ cursor: undefined, direction: undefined, ...changes }));
+}
+
+export function PartitionMenu({ partitions }: { readonly partitions: number }): ReactNode {
+  const choices = Array.from({ length: partitions }, (_, n) => [`${n}`, `Partition ${n}`] as const);
   return (
-    <Options
-      of={[
-        ['', 'All partitions'],
-        ...Array.from({ length: partitions }, (_, n) => [`${n}`, `Partition ${n}`] as const),
-      ]}
+    <Menu
+      label="Partition"
+      value={useAddress().query.get('partition') ?? ''}
+      choices={[['', 'All partitions'], ...choices]}
+      onChoose={(partition) => changeView({ partition })}
     />
+  );
+}
+
+export function LiveSwitch({ changes }: { readonly changes: Parameters }): ReactNode {
+  const isLive = useAddress().query.has('live');
+  const toggle = (): void => changeView({ ...changes, live: isLive ? undefined : 1 });
+  return (
+    <button type="button" className="live" aria-pressed={isLive} onClick={toggle}>
+      Live
+    </button>
   );
 }
 
 export function Formats(): ReactNode {
   const chosen = formatsIn(useAddress().query);
   return Object.entries({ keyFormat: 'Keys', valueFormat: 'Values' }).map(([name, parts]) => (
-    <select
+    <Menu
       key={name}
       className="format"
-      aria-label={`Format of ${parts.toLowerCase()}`}
+      label={`Format of ${parts.toLowerCase()}`}
       value={chosen[name]}
-      onChange={({ target }) => go(linkWith({ [name]: target.value === 'auto' ? undefined : target.value }))}
-    >
-      <Options of={formats.map(([format, title]) => [format, `${parts}: ${title}`] as const)} />
-    </select>
+      choices={formats.map(([format, title]) => [format, `${parts}: ${title}`] as const)}
+      onChoose={(format) => go(linkWith({ [name]: format === 'auto' ? undefined : format }))}
+    />
   ));
 }
 

@@ -21,7 +21,6 @@ import { toast } from './toast.tsx';
 
 const token = /("(?:[^"\\]|\\.)*":?|-?\d[\d.eE+-]*|true|false|null)/;
 
-/** JSON in colours. */
 function Coloured({ json }: { readonly json: string }): ReactNode {
   return json.split(token).map((part, index) => {
     if (index % 2 === 0) return part;

@@ -1,11 +1,12 @@
 /** Dialogs, and the buttons that open them. */
 import { type MouseEvent, type ReactNode, useEffect, useId, useRef, useState } from 'react';
 import { createPortal } from 'react-dom';
-import { messageOf, refreshAll } from '../api.ts';
+import { go } from '../address.ts';
+import { messageOf, refreshAll, send } from '../api.ts';
 import { type Guarded, useRefusal } from '../permissions.ts';
 import { visible } from '../text/bytes.ts';
 import { sentence } from '../text/format.ts';
-import { Field, type Values, valuesOf } from './fields.tsx';
+import { Field, Form, type Values } from './fields.tsx';
 import { Icon } from './icon.tsx';
 import { Notice } from './states.tsx';
 import { toast } from './toast.tsx';
@@ -84,10 +85,11 @@ export function FormDialog(props: FormProps & Pick<DialogProps, 'onClose'>): Rea
     if (loss !== undefined && !hadLoss.current) warning.current?.focus();
     hadLoss.current = loss !== undefined;
   }, [loss]);
-  const perform = async (form: HTMLFormElement): Promise<void> => {
+  const perform = async (values: Values): Promise<void> => {
+    if (state.isRunning === true) return;
     setState({ isRunning: true });
     try {
-      const message = await run(valuesOf(form), closing.signal);
+      const message = await run(values, closing.signal);
       setState({});
       if (message === undefined) return;
       toast(message);
@@ -100,13 +102,7 @@ export function FormDialog(props: FormProps & Pick<DialogProps, 'onClose'>): Rea
   };
   return (
     <Dialog title={title} kind={kind} onClose={onClose}>
-      <form
-        onChange={onChange}
-        onSubmit={(event) => {
-          event.preventDefault();
-          if (state.isRunning !== true) void perform(event.currentTarget);
-        }}
-      >
+      <Form onChange={onChange} run={(values) => void perform(values)}>
         <div className="fields">
           {loss !== undefined && (
             <div ref={warning} tabIndex={-1}>
@@ -138,7 +134,7 @@ export function FormDialog(props: FormProps & Pick<DialogProps, 'onClose'>): Rea
             {submit}
           </button>
         </footer>
-      </form>
+      </Form>
     </Dialog>
   );
 }
@@ -197,4 +193,24 @@ export function QuickAction({ run, ...button }: OpenerProps & { readonly run: ()
     refreshAll();
   };
   return <GuardedButton {...button} onClick={({ detail }) => detail <= 1 && void perform()} />;
+}
+
+interface DeleteProps extends Guarded, Required<Pick<FormProps, 'loss'>> {
+  readonly noun: string;
+  readonly name: string;
+  /** The path of the request. */
+  readonly target: string;
+  /** The address to open afterwards. */
+  readonly next: string;
+}
+
+/** The button that deletes the subject of a page. */
+export function DeleteAction({ noun, name, target, next, ...action }: DeleteProps): ReactNode {
+  const run = async (): Promise<string> => {
+    await send('DELETE', target);
+    go(next);
+    return `Deleted ${noun} ${name}.`;
+  };
+  const title = `Delete ${noun} ${name}`;
+  return <Action {...action} label={`Delete ${noun}`} variant="danger" title={title} submit="Delete" run={run} />;
 }

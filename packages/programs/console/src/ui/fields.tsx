@@ -1,10 +1,11 @@
 /** The fields of forms. The browser keeps their values. */
 import { type ComponentProps, type ReactNode, useId } from 'react';
+import { go, linkWith, useAddress } from '../address.ts';
 
 /** The text of the field with this name; empty if there is none. */
 export type Values = (name: string) => string;
 
-export function valuesOf(form: HTMLFormElement): Values {
+function valuesOf(form: HTMLFormElement): Values {
   const data = new FormData(form);
   return (name) => {
     const value = data.get(name);
@@ -50,7 +51,7 @@ export function TextArea({ label, hint, ...area }: Described & ComponentProps<'t
 /** Values that are their own titles, or pairs of a value and a title. */
 type Choices = readonly (string | readonly [string, string])[];
 
-export function Options({ of }: { readonly of: Choices }): ReactNode {
+function Options({ of }: { readonly of: Choices }): ReactNode {
   return of.map((choice) => {
     const [value, title] = typeof choice === 'string' ? [choice, choice] : choice;
     return (
@@ -78,6 +79,41 @@ export function Select({
   );
 }
 
+interface MenuProps extends ComponentProps<'select'> {
+  readonly label: string;
+  readonly choices: Choices;
+  readonly onChoose: (value: string) => void;
+}
+
+/** A select in a toolbar. Only screen readers get its label. */
+export function Menu({ label, choices, onChoose, ...select }: MenuProps): ReactNode {
+  return (
+    <select aria-label={label} onChange={({ target }) => onChoose(target.value)} {...select}>
+      <Options of={choices} />
+    </select>
+  );
+}
+
+/** A form that the page handles itself. */
+export function Form({ run, ...form }: ComponentProps<'form'> & { readonly run: (values: Values) => void }): ReactNode {
+  const submit: typeof form.onSubmit = (event) => {
+    event.preventDefault();
+    run(valuesOf(event.currentTarget));
+  };
+  return <form {...form} onSubmit={submit} />;
+}
+
 export function Row({ children }: { readonly children: ReactNode }): ReactNode {
   return <div className="row">{children}</div>;
+}
+
+/** Sets the parameter `internal` of the address. */
+export function InternalSwitch({ label }: { readonly label: string }): ReactNode {
+  const isOn = useAddress().query.has('internal');
+  return (
+    <label className="check">
+      <input type="checkbox" checked={isOn} onChange={() => go(linkWith({ internal: isOn ? undefined : 1 }))} />
+      {label}
+    </label>
+  );
 }

@@ -98,7 +98,6 @@ interface NameLinkProps {
   readonly parameters?: Parameters;
 }
 
-/** A link to the page of a named thing. */
 export function NameLink({ to, name, parameters }: NameLinkProps): ReactNode {
   return (
     <a className="name" href={link([to, name], parameters)}>

@@ -1,5 +1,5 @@
 /** The states of a view: loading, empty, refused, disconnected, failed. */
-import type { ReactNode } from 'react';
+import type { PropsWithChildren, ReactNode } from 'react';
 import { messageOf, type Reading, statusOf } from '../api.ts';
 import { sentence } from '../text/format.ts';
 import { Icon, type IconName } from './icon.tsx';
@@ -73,13 +73,9 @@ export function Empty({ title, icon = 'empty', children }: EmptyProps): ReactNod
   );
 }
 
-export function Notice({
-  tone = 'warning',
-  children,
-}: {
-  readonly tone?: Tone;
-  readonly children: ReactNode;
-}): ReactNode {
+type TonedProps = PropsWithChildren<{ readonly tone?: Tone }>;
+
+export function Notice({ tone = 'warning', children }: TonedProps): ReactNode {
   return (
     <div className={`notice ${tone}`} role={tone === 'bad' ? 'alert' : 'status'}>
       <Icon name={tone === 'good' ? 'fine' : 'warning'} />
@@ -97,12 +93,6 @@ export function SortFailure({ error }: { readonly error: Error | null }): ReactN
   return error !== null && <Notice>The order may be wrong. {sentence(error.message)}</Notice>;
 }
 
-export function Badge({
-  tone = 'neutral',
-  children,
-}: {
-  readonly tone?: Tone;
-  readonly children: ReactNode;
-}): ReactNode {
+export function Badge({ tone = 'neutral', children }: TonedProps): ReactNode {
   return <span className={`badge ${tone}`}>{children}</span>;
 }

@@ -1,11 +1,12 @@
 /** Tables, and lists that can be filtered and sorted, and have pages. */
 import type { ReactNode } from 'react';
 import { go, linkWith, useAddress } from '../address.ts';
+import type { Reading } from '../api.ts';
 import { pageRows } from '../limits.ts';
 import { count, counted } from '../text/format.ts';
-import { Options } from './fields.tsx';
+import { Menu } from './fields.tsx';
 import { type Sorting, type SortValue, sorted, sortNameOf, useSorting } from './sorting.ts';
-import { Empty } from './states.tsx';
+import { Empty, Incomplete, Loaded } from './states.tsx';
 
 /** Only a column with `sortValue` can be sorted. */
 export type Column<Row> = readonly [
@@ -87,14 +88,13 @@ function SortMenu({ titles, sorting }: { readonly titles: readonly string[]; rea
     [`-${sortNameOf(title)}`, `${title}, descending`],
   ]);
   return (
-    <select
+    <Menu
       className="sort-menu"
-      aria-label="Sort by"
+      label="Sort by"
       value={`${sorting.isDescending ? '-' : ''}${sorting.name}`}
-      onChange={({ target }) => sorting.choose(target.value)}
-    >
-      <Options of={[['', 'Sort by…'], ...choices]} />
-    </select>
+      onChoose={sorting.choose}
+      choices={[['', 'Sort by…'], ...choices]}
+    />
   );
 }
 
@@ -180,12 +180,32 @@ export function Listing<Row>({
   );
 }
 
-/** A listing with a plain table. */
-export function List<Row>(
-  props: Omit<ListingProps<Row>, 'children'> &
-    Pick<TableProps<Row>, 'columns'> &
-    Partial<Pick<TableProps<Row>, 'keyOf'>>,
-): ReactNode {
+type ListProps<Row> = Omit<ListingProps<Row>, 'children'> &
+  Pick<TableProps<Row>, 'columns'> &
+  Partial<Pick<TableProps<Row>, 'keyOf'>>;
+
+export function List<Row>(props: ListProps<Row>): ReactNode {
   const { noun, textOf, columns, keyOf = textOf } = props;
   return <Listing {...props}>{(rows) => <Table label={noun} rows={rows} keyOf={keyOf} columns={columns} />}</Listing>;
+}
+
+interface LoadedListProps<Data, Row> extends Omit<ListProps<Row>, 'rows'> {
+  readonly query: Reading<Data>;
+  readonly rowsOf: (data: Data) => readonly Row[];
+  /** Why rows may be missing. */
+  readonly incompleteOf?: (data: Data) => string | undefined;
+}
+
+/** A list of the rows in a response. */
+export function LoadedList<Data, Row>({ query, rowsOf, incompleteOf, ...list }: LoadedListProps<Data, Row>): ReactNode {
+  return (
+    <Loaded query={query}>
+      {(data) => (
+        <>
+          <Incomplete because={incompleteOf?.(data)} />
+          <List {...list} rows={rowsOf(data)} />
+        </>
+      )}
+    </Loaded>
+  );
 }
