@@ -29,7 +29,6 @@ import { largeRequestBytesMin, plainRequestBytesMax } from './limits.ts';
 import type { ListenerMetrics } from './listener-metrics.ts';
 import { RequestQuota } from './request-quota.ts';
 
-/** The collaborators of `dispatch`. */
 export interface DispatchParts {
   readonly listener: KafkaListenerParts;
   readonly quotas: ClientQuotas;
@@ -38,7 +37,6 @@ export interface DispatchParts {
   readonly largeRequests: LargeRequests;
 }
 
-/** Serves one request. */
 export function dispatch(
   parts: DispatchParts,
   connection: KafkaConnection,

@@ -20,7 +20,6 @@ import { connectionSweepMs } from './limits.ts';
 import { ListenerMetrics } from './listener-metrics.ts';
 import { Ports } from './ports.ts';
 
-/** The collaborators and settings of the listener. */
 export interface KafkaListenerOptions {
   readonly platform: {
     readonly bytes: ByteNetwork;

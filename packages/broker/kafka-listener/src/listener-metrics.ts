@@ -20,7 +20,6 @@ export class ListenerMetrics {
     this.#sent = sent;
   }
 
-  /** A frame has arrived. */
   received(frameBytes: number): void {
     this.#received.add(frameBytes + sizeBytes);
   }

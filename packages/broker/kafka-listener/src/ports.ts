@@ -45,7 +45,6 @@ export class Ports {
     this.#platform = platform;
   }
 
-  /** Whether the ports are meant to be open. */
   get isOpen(): boolean {
     return this.#isOpen;
   }

@@ -19,7 +19,6 @@ interface LoginOwner {
   finish(): void;
 }
 
-/** The response to a SASL message. */
 export interface SaslResponse {
   readonly outcome: ProtocolOutcome;
   readonly reply: string;
@@ -66,7 +65,6 @@ export class ConnectionLogin {
     return this.#isBare && this.#exchange !== undefined;
   }
 
-  /** The enabled mechanisms of this listener. */
   get mechanisms(): readonly string[] {
     return usesSasl(this.#client.security.protocol) ? this.#admission.authenticator.settings.mechanisms : [];
   }

@@ -2,7 +2,6 @@ import type { Admission } from '@ottla/admission';
 import type { BufferPool, Clock, SecurityProtocol, Timers } from '@ottla/base';
 import type { PendingResponse } from './pending-response.ts';
 
-/** Why the broker closed a connection. */
 export type CloseReason =
   | 'frameRefused'
   | 'frameTooSlow'

@@ -101,7 +101,6 @@ export class FrameReader {
     return this.#granted;
   }
 
-  /** Whether an incomplete frame has begun. */
   get inFrame(): boolean {
     return this.#size >= 0 || this.#sizeBytes > 0;
   }

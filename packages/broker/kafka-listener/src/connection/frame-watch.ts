@@ -27,7 +27,6 @@ export class FrameWatch {
     this.#lastFrameByteMs = nowMs;
   }
 
-  /** Bytes arrived from the client. */
   noteBytes(nowMs: number): void {
     this.#lastByteMs = nowMs;
     this.#lastFrameByteMs = nowMs;
@@ -88,7 +87,6 @@ export class FrameWatch {
   }
 }
 
-/** An incomplete frame. */
 interface FrameUnderWay {
   readonly filledBytes: number;
   readonly sinceMs: number | undefined;

@@ -25,7 +25,6 @@ export type Hold = (typeof Hold)[keyof typeof Hold];
  */
 const readsAhead: number = Hold.inFlight | Hold.exclusive | Hold.throttled | Hold.waits;
 
-/** Whether the socket must be paused with these holds. */
 export function mustPause(holds: number, isReadAheadFull: boolean): boolean {
   return (holds & ~readsAhead) !== 0 || (holds !== 0 && isReadAheadFull);
 }

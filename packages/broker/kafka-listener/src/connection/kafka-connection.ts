@@ -148,7 +148,6 @@ export class KafkaConnection implements ConnectionHandler, ResponseOwner {
     return () => void this.#closeTasks?.delete(task);
   }
 
-  /** Closes the connection immediately. */
   close(reason: CloseReason, detail?: string): void {
     if (this.#closed) return;
     this.#closeReason ??= reason;

@@ -5,7 +5,6 @@ import type { FrameReader } from './frame-reader.ts';
 import type { FrameWatch } from './frame-watch.ts';
 import { Hold } from './holds.ts';
 
-/** The state of a connection at one check. */
 export interface ConnectionState {
   readonly reader: FrameReader;
   readonly watch: FrameWatch;

@@ -1,7 +1,6 @@
 import type { BufferRef, Sendable } from '@ottla/base';
 import type { RequestTiming } from '@ottla/services';
 
-/** The connection that a pending response belongs to. */
 export interface ResponseOwner {
   /** The response is filled. This may happen in the middle of another request's work. */
   responseFilled(pending: PendingResponse): void;

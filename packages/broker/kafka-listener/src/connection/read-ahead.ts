@@ -41,7 +41,6 @@ export class ReadAhead {
     this.#lacksMemory = this.#memory.freeBytes === 0;
   }
 
-  /** Removes and returns the oldest chunk. */
   take(): Chunk | undefined {
     const chunk = this.#chunks.shift();
     if (chunk !== undefined) this.#release(chunk.bytes.length);

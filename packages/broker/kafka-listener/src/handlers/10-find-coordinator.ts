@@ -20,9 +20,7 @@ export const findCoordinatorHandler: ApiHandler = defineHandler(findCoordinatorA
   },
 });
 
-/** The key type of groups. */
 const groupType = 0;
-/** The key type of transactions. */
 const transactionType = 1;
 
 async function findOne(call: KafkaCall, keyType: number, key: string) {

@@ -24,7 +24,6 @@ type ReplicaResponse = PartitionResponse['currentVoters'][number];
 const metadataTopic = '__cluster_metadata';
 /** Kafka's leader epochs have 31 bits. */
 const epochMax = 2 ** 31 - 1;
-/** The name of the listener for other nodes. */
 const listenerName = 'PEER';
 
 function refusal(

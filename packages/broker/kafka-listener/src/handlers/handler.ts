@@ -28,7 +28,6 @@ export interface KafkaListenerAddress {
   readonly tls?: TlsServer | undefined;
 }
 
-/** The parts of the broker that handlers use. */
 export interface KafkaListenerParts extends KafkaListenerAddress {
   readonly services: BrokerServices;
   readonly sessions: FetchSessions;
@@ -45,7 +44,6 @@ export interface KafkaListenerParts extends KafkaListenerAddress {
   readonly soon: (task: () => void) => void;
 }
 
-/** An API with its advertised versions. */
 export interface ServedApi {
   readonly apiKey: number;
   readonly minVersion: number;

@@ -1,7 +1,6 @@
 import type { CurrentLeader } from '@ottla/partitions';
 import type { KafkaCall } from './handler.ts';
 
-/** A node with its Kafka address. */
 export interface NodeAddress {
   readonly nodeId: number;
   readonly host: string;

@@ -92,13 +92,7 @@ function acknowledgementsOf(
 
 /** Groups the items by a topic, in the order of their first occurrence. */
 export function byTopic<Item, Topic>(items: Iterable<Item>, topicOf: (item: Item) => Topic): [Topic, Item[]][] {
-  const topics = new Map<Topic, Item[]>();
-  for (const item of items) {
-    const ofTopic = topics.get(topicOf(item)) ?? [];
-    ofTopic.push(item);
-    topics.set(topicOf(item), ofTopic);
-  }
-  return [...topics];
+  return [...Map.groupBy(items, topicOf)];
 }
 
 export function sentenceOrNull(error: ErrorCode): string | null {

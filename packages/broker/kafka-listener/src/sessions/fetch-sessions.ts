@@ -3,7 +3,6 @@ import type { FetchResult } from '@ottla/services';
 import { fetchSessionPartitionsMax } from '../limits.ts';
 import { FetchSession, type SessionPartition } from './fetch-session.ts';
 
-/** The settings of the session cache. */
 export interface FetchSessionsOptions {
   readonly clock: Clock;
   readonly randomness: Randomness;

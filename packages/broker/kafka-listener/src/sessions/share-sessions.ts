@@ -13,7 +13,6 @@ export interface ShareSession {
   readonly key: string;
   readonly worker: QueueSession;
   readonly partitions: Map<string, SessionPartition>;
-  /** The epoch of the next request. */
   epoch: number;
   connection: SessionConnection | undefined;
   unbind: () => void;
