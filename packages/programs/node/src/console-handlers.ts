@@ -2,7 +2,7 @@
 import { types } from 'node:util';
 import { type Mount, type MountPoint, mountPointKey } from './http/mount/mount-point.ts';
 import type { Node } from './launch/start-node.ts';
-import { NodeError } from './node-error.ts';
+import { invalidSettings, type NodeError } from './node-error.ts';
 
 /** The options of `consoleHandler` and `consoleFetchHandler`. */
 export interface ConsoleHandlerOptions<AppRequest> {
@@ -75,7 +75,7 @@ function mountOf<AppRequest>(
   node: { readonly nodeId: number; readonly [mountPointKey]?: MountPoint } | undefined,
   options: Partial<ConsoleHandlerOptions<AppRequest>> | undefined,
 ): Mount<AppRequest> {
-  const invalid = (problem: string): NodeError => new NodeError('invalidSettings', `${name} ${problem}`);
+  const invalid = (problem: string): NodeError => invalidSettings(`${name} ${problem}`);
   const point = node?.[mountPointKey];
   if (point === undefined)
     throw invalid('needs a node that runs in this process, in real time; pass the result of `await startNode(…)`');

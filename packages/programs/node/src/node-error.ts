@@ -18,3 +18,7 @@ export type NodeErrorCode =
  * An error while starting or stopping a node. The message explains the problem, what is affected, and how to fix it.
  */
 export class NodeError extends OttlaError<NodeErrorCode> {}
+
+export function invalidSettings(sentence: string, options?: ErrorOptions): NodeError {
+  return new NodeError('invalidSettings', sentence, options);
+}

@@ -1,7 +1,7 @@
 /** The size of a cluster inside one process. */
 import type { Logger, SettingValue } from '@ottla/base';
 import { clusterBrokersMax, clusterNodesMax, virtualBrokersMax } from '../limits.ts';
-import { NodeError } from '../node-error.ts';
+import { invalidSettings } from '../node-error.ts';
 
 /** The options of `startCluster`. Without a `dataDir` the data is in memory and is lost when the cluster stops. */
 export interface StartClusterOptions {
@@ -76,29 +76,27 @@ const optionNames = [
 export function sizeOf(options: StartClusterOptions): ClusterSize {
   const unknown = Object.keys(options).find((name) => !optionNames.includes(name));
   if (unknown !== undefined)
-    throw wrong(`startCluster has no option ${unknown}; its options are ${optionNames.join(', ')}`);
+    throw invalidSettings(`startCluster has no option ${unknown}; its options are ${optionNames.join(', ')}`);
   const { clock = 'real', seed = 1 } = options;
-  if (!['real', 'virtual'].includes(clock)) throw wrong(`clock is ${clock}, but it must be real or virtual`);
+  if (!['real', 'virtual'].includes(clock)) throw invalidSettings(`clock is ${clock}, but it must be real or virtual`);
   if (options.security === true && clock === 'virtual')
-    throw wrong("security needs real connections: use clock: 'real'");
-  if (!Number.isInteger(seed)) throw wrong(`seed is ${seed}, but it must be a whole number`);
+    throw invalidSettings("security needs real connections: use clock: 'real'");
+  if (!Number.isInteger(seed)) throw invalidSettings(`seed is ${seed}, but it must be a whole number`);
   if (
     options.startTime !== undefined &&
     (clock !== 'virtual' || !Number.isFinite((options.startTime as Partial<Date>).getTime?.()))
   )
-    throw wrong("startTime must be a valid Date, and needs clock: 'virtual'");
+    throw invalidSettings("startTime must be a valid Date, and needs clock: 'virtual'");
   const brokers = options.brokers ?? options.metadataNodes ?? 3;
   const metadataNodes = options.metadataNodes ?? Math.min(brokers, clusterNodesMax);
   if (!Number.isInteger(metadataNodes) || metadataNodes < 1 || metadataNodes > clusterNodesMax)
-    throw wrong(`metadataNodes is ${metadataNodes}, but it must be a whole number from 1 to ${clusterNodesMax}`);
+    throw invalidSettings(
+      `metadataNodes is ${metadataNodes}, but it must be a whole number from 1 to ${clusterNodesMax}`,
+    );
   const brokersMax = clock === 'virtual' ? virtualBrokersMax : clusterBrokersMax;
   if (!Number.isInteger(brokers) || brokers < 0 || brokers > brokersMax)
-    throw wrong(
+    throw invalidSettings(
       `brokers is ${brokers}, but it must be a whole number from 0 to ${clusterBrokersMax}, or to ${virtualBrokersMax} with clock: 'virtual'`,
     );
   return { nodes: Math.max(metadataNodes, brokers), metadataNodes, brokers };
-}
-
-function wrong(sentence: string): NodeError {
-  return new NodeError('invalidSettings', sentence);
 }

@@ -1,7 +1,7 @@
 /** The entries in the `settings` of `startCluster` that cannot have the same value on each node, or that have an option of their own. */
 import { formatSetting } from '@ottla/base';
 import type { NodePorts } from '../node/ports-file.ts';
-import { NodeError } from '../node-error.ts';
+import { invalidSettings } from '../node-error.ts';
 import { nodeSettings } from '../settings/node-settings.ts';
 import type { StartClusterOptions } from './cluster-options.ts';
 
@@ -12,8 +12,7 @@ const portStep = 10;
 export function withSettingsAsOptions(options: StartClusterOptions): StartClusterOptions {
   for (const setting of [nodeSettings.nodeId, nodeSettings.roles, nodeSettings.metadataNodes])
     if (settingIn(options, setting) !== undefined)
-      throw new NodeError(
-        'invalidSettings',
+      throw invalidSettings(
         `startCluster sets ${setting.name} for each node; remove it from settings, and use the brokers and metadataNodes options`,
       );
   const host = options.host ?? settingIn(options, nodeSettings.host);

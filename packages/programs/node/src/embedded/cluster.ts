@@ -6,7 +6,7 @@ import { httpAddressOf, OwnClients } from '../launch/own-clients.ts';
 import { unlessTimersStall } from '../launch/real-timers.ts';
 import type { Node } from '../launch/start-node.ts';
 import { clusterClientsCloseMs } from '../limits.ts';
-import { NodeError } from '../node-error.ts';
+import { invalidSettings } from '../node-error.ts';
 import type { TestSecurity } from '../security/test-security.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { type ClusterClock, realClusterClock } from './cluster-clock.ts';
@@ -126,7 +126,7 @@ class RunningCluster implements Cluster {
 
   get kafkaBootstrap(): string {
     if (!this.#parts.machines.servesKafkaClients)
-      throw wrong("Kafka clients use real connections and timers, so they need a cluster with clock: 'real'");
+      throw invalidSettings("Kafka clients use real connections and timers, so they need a cluster with clock: 'real'");
     return this.nodes
       .map(({ kafkaBootstrap }) => kafkaBootstrap)
       .filter((text) => text !== '')
@@ -145,7 +145,7 @@ class RunningCluster implements Cluster {
   }
 
   async connect(options: ConnectOptions<ByteSize> = {}): Promise<Client> {
-    if (this.#stopping !== undefined) throw wrong('the cluster is stopped');
+    if (this.#stopping !== undefined) throw invalidSettings('the cluster is stopped');
     return await this.#clients.connect({ ...this.clientOptions, ...options });
   }
 
@@ -201,7 +201,7 @@ class RunningCluster implements Cluster {
   #member(index: number): Member {
     const member = this.#parts.members[index];
     if (member === undefined || this.#stopping !== undefined)
-      throw wrong(`the cluster has no node with index ${index}, or is stopped`);
+      throw invalidSettings(`the cluster has no node with index ${index}, or is stopped`);
     return member;
   }
 
@@ -256,8 +256,4 @@ async function stopAll(nodes: readonly MachineNode[]): Promise<void> {
   const ends = await Promise.allSettled(nodes.map((node) => node.stop()));
   const failed = ends.find((end) => end.status === 'rejected');
   if (failed !== undefined) throw failed.reason;
-}
-
-function wrong(sentence: string): NodeError {
-  return new NodeError('invalidSettings', sentence);
 }

@@ -17,7 +17,6 @@ export type ClusterClientPlatform = Pick<
   readonly paceClockBy?: ((work: Promise<unknown>) => void) | undefined;
 };
 
-/** The address of a machine. */
 export interface MachineAddress {
   readonly name: string;
   readonly host: string;
@@ -27,7 +26,6 @@ export interface MachineAddress {
 export interface MachinesOptions {
   /** One for each machine. */
   readonly addresses: readonly MachineAddress[];
-  /** Whether the data is in memory. */
   readonly isInMemory: boolean;
   readonly logger: Logger;
   readonly errors: PlannedErrors;

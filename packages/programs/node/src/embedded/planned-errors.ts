@@ -4,7 +4,7 @@
  */
 import { describeError, ErrorCode, type ErrorName, noTopicId, outcome } from '@ottla/base';
 import { type BrokerServices, type FetchResult, nothingToCancel, type ProduceResult } from '@ottla/broker';
-import { NodeError } from '../node-error.ts';
+import { invalidSettings } from '../node-error.ts';
 
 /** Requests to the coordinator of a group, by the names that the services use. */
 const groupApis = {
@@ -29,10 +29,11 @@ export class PlannedErrors {
 
   /** The next requests of this API, to any node, fail. Throws a `NodeError` (`invalidSettings`). */
   plan(api: FailingApi, error: ErrorName, times: number): void {
-    if (!apis.includes(api)) throw wrong(`failNext has no API ${api}; it has ${apis.join(', ')}`);
+    if (!apis.includes(api)) throw invalidSettings(`failNext has no API ${api}; it has ${apis.join(', ')}`);
     if (!Object.hasOwn(ErrorCode, error) || error === 'NONE')
-      throw wrong(`${error} is no error of the Kafka protocol, such as NOT_LEADER_OR_FOLLOWER`);
-    if (!Number.isInteger(times) || times < 1) throw wrong(`times is ${times}, but it must be a whole number from 1`);
+      throw invalidSettings(`${error} is no error of the Kafka protocol, such as NOT_LEADER_OR_FOLLOWER`);
+    if (!Number.isInteger(times) || times < 1)
+      throw invalidSettings(`times is ${times}, but it must be a whole number from 1`);
     const planned = this.#planned.get(api) ?? [];
     this.#planned.set(api, [...planned, ...Array.from({ length: times }, () => ErrorCode[error])]);
   }
@@ -132,8 +133,4 @@ function failedFetch(error: ErrorCode): FetchResult {
     currentLeader: undefined,
     divergingEpoch: undefined,
   };
-}
-
-function wrong(sentence: string): NodeError {
-  return new NodeError('invalidSettings', sentence);
 }

@@ -14,7 +14,7 @@ import { startAndApply } from '../launch/apply-option.ts';
 import { checkRealTimers } from '../launch/real-timers.ts';
 import { type NodeIdentity, randomId } from '../node/identity/identity.ts';
 import type { NodePorts } from '../node/ports-file.ts';
-import { NodeError } from '../node-error.ts';
+import { invalidSettings } from '../node-error.ts';
 import { withTestSecurity } from '../security/test-security.ts';
 import { nodeSettings } from '../settings/node-settings.ts';
 import { withPlainSettings } from '../settings/plain-settings.ts';
@@ -65,12 +65,8 @@ async function startReal(
 /** The virtual platform is loaded only here. */
 async function startVirtual(options: StartClusterOptions, size: ClusterSize): Promise<Cluster> {
   if (options.dataDir !== undefined || options.host !== undefined)
-    throw new NodeError(
-      'invalidSettings',
-      'a cluster with a virtual clock is in memory, so it has neither dataDir nor host',
-    );
-  if (options.httpPort !== undefined)
-    throw new NodeError('invalidSettings', "httpPort needs real connections: use clock: 'real'");
+    throw invalidSettings('a cluster with a virtual clock is in memory, so it has neither dataDir nor host');
+  if (options.httpPort !== undefined) throw invalidSettings("httpPort needs real connections: use clock: 'real'");
   const { createVirtualMachines } = await import('./virtual-machines.ts');
   const addresses = idsOf(size).map((id) => ({
     name: nameOf(id),

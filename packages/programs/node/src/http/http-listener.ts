@@ -31,7 +31,6 @@ interface Api {
   handle(request: IncomingMessage, response: ServerResponse, security: ConnectionSecurity): Promise<void>;
 }
 
-/** An open HTTP listener. */
 export interface HttpListener {
   readonly port: number;
   /** Frees the port. Open connections stay until `close`. */
@@ -39,7 +38,6 @@ export interface HttpListener {
   close(): Promise<void>;
 }
 
-/** An HTTP response. */
 interface PlainResponse {
   readonly status: number;
   readonly type: string;

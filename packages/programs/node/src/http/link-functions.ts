@@ -63,7 +63,6 @@ export interface ResponseFunctions {
   endRequest(requestId: number): void;
 }
 
-/** The functions of the process. */
 export interface RoutesFunctions extends ResponseFunctions {
   /** The first call. */
   start(facts: NodeFacts, signIn: SignInSettings | undefined): void;
@@ -89,7 +88,6 @@ export interface CallFunctions {
 export type RegistryFunctions = Omit<RegistryAccess, 'list' | 'decode' | 'encode'> &
   Pick<SchemasService, 'sourcesOf' | 'latestSource'>;
 
-/** The functions of the node. */
 export interface NodeFunctions
   extends CallFunctions,
     RegistryFunctions,

@@ -29,16 +29,11 @@ export type Send = (batch: Batch, sent: () => void) => void;
 
 type Functions<Side> = { readonly [Name in keyof Side]: (...parameters: never) => unknown };
 
-interface Pending {
-  resolve(value: never): void;
-  reject(error: Error): void;
-}
-
 /** `Other` has the functions of the other side. Their parameters and results must not be changed after they were passed. */
 export class Link<Other extends Functions<Other>> {
   readonly #send: Send;
   readonly #heavyFunctions: ReadonlySet<string>;
-  readonly #pending = new Map<number, Pending>();
+  readonly #pending = new Map<number, Omit<PromiseWithResolvers<never>, 'promise'>>();
   readonly #outbox: Frame[] = [];
   readonly #inbox: Batch['frames'][] = [];
   #servedFunctions: Readonly<Record<string, (...parameters: readonly unknown[]) => unknown>> = {};

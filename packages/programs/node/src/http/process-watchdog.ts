@@ -21,7 +21,6 @@ export class ProcessWatchdog {
     this.#timer = this.#arm();
   }
 
-  /** The process has sent a message. */
   heard(): void {
     this.#missedPings = 0;
   }

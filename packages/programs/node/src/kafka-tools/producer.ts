@@ -32,8 +32,7 @@ export const producerTool: Tool = {
         lineCount += 1;
         const record = { ...recordOf(line, lineCount), timestampMs: Date.now() };
         const index = record.key === null ? forKeyless : partitionOfKey(record.key, leaders.length);
-        if (!batches.has(index)) batches.set(index, new RecordBatchBuilder({}));
-        batches.get(index)?.tryAppend(record);
+        batches.getOrInsertComputed(index, () => new RecordBatchBuilder({})).tryAppend(record);
       }
       for (const [index, leader] of leaders.entries()) {
         const records = batches.get(index)?.build(compression, nodeCrc32c);

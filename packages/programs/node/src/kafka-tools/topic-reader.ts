@@ -137,10 +137,5 @@ export class TopicReader {
 
 /** For each topic, its first cursor and all of them. */
 export function byTopic(cursors: readonly Cursor[]): (readonly [Cursor, Cursor[]])[] {
-  const topics = new Map<string, readonly [Cursor, Cursor[]]>();
-  for (const cursor of cursors) {
-    if (!topics.has(cursor.topic)) topics.set(cursor.topic, [cursor, []]);
-    topics.get(cursor.topic)?.[1].push(cursor);
-  }
-  return [...topics.values()];
+  return [...Map.groupBy(cursors, ({ topic }) => topic).values()].map((all) => [all[0] as Cursor, all]);
 }

@@ -2,17 +2,13 @@
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { StartedCluster } from '@ottla/apply';
-import { type Logger, messageOf, socketsIn } from '@ottla/base';
-import { NodeError } from '../node-error.ts';
+import { messageOf, socketsIn } from '@ottla/base';
+import type { StartClusterOptions } from '../cluster/cluster-options.ts';
+import { invalidSettings } from '../node-error.ts';
 import type { TestSecurity } from '../security/test-security.ts';
 import { httpAddressOf } from './own-clients.ts';
 
-interface ApplyOptions {
-  readonly apply?: string | URL;
-  readonly dataDir?: string;
-  readonly clock?: 'real' | 'virtual';
-  readonly logger?: Logger;
-}
+type ApplyOptions = Pick<StartClusterOptions, 'apply' | 'dataDir' | 'clock' | 'logger'>;
 
 /** A `Node` or a `Cluster`. */
 interface Running {
@@ -64,12 +60,12 @@ function registryOf({ host, ports }: Broker, { dataDir = '' }: ApplyOptions): st
 }
 
 function refuse(cause: unknown): never {
-  throw new NodeError('invalidSettings', messageOf(cause), { cause });
+  throw invalidSettings(messageOf(cause), { cause });
 }
 
 function pathOf(file: unknown): string {
   const text = String(file);
   if (text.startsWith('file:')) return fileURLToPath(text);
   if (typeof file === 'string' && /^.+$/.test(file)) return file;
-  throw new NodeError('invalidSettings', 'apply must be the path of a YAML or JSON file, or a file: URL');
+  throw invalidSettings('apply must be the path of a YAML or JSON file, or a file: URL');
 }

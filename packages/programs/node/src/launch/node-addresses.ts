@@ -1,7 +1,7 @@
 /** The addresses in the handle of a node. Reading that of a closed port throws, so that no program connects to port 0 or to `undefined`. */
 import { hostAndPort, socketsIn, usesTls } from '@ottla/base';
 import type { NodePorts } from '../node/ports-file.ts';
-import { NodeError } from '../node-error.ts';
+import { invalidSettings } from '../node-error.ts';
 import { interBrokerListener } from '../settings/client-listeners.ts';
 import { isPortClosed, type PortName } from '../settings/closed-ports.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
@@ -47,8 +47,7 @@ function closed(name: PortName): PropertyDescriptor {
   return {
     enumerable: false,
     get: (): never => {
-      throw new NodeError(
-        'invalidSettings',
+      throw invalidSettings(
         `the ${name} port of this node is closed, because a node with dataDir opens only the ports that you ask for. ${advice[name]}; every user of this machine can then reach your data`,
       );
     },

@@ -1,11 +1,11 @@
 /** A node in the process of a test needs timers that run. With fake timers, its start and its stop would wait for ever. */
 import { fakeTimersProblem } from '@ottla/base';
 import { nodeTimers } from '@ottla/platform-node';
-import { NodeError } from '../node-error.ts';
+import { invalidSettings } from '../node-error.ts';
 
 /** Rejects if fake timers stand still. */
 export async function checkRealTimers(): Promise<void> {
-  if ((await nodeTimers.checkForStall?.()) === true) throw new NodeError('invalidSettings', fakeTimersProblem);
+  if ((await nodeTimers.checkForStall?.()) === true) throw invalidSettings(fakeTimersProblem);
 }
 
 /** Like `work`, unless fake timers stand still before it ends. */

@@ -19,7 +19,7 @@ import { keepAliveTimers, nodeClock } from '@ottla/platform-node';
 import { type MountPoint, mountPointKey } from '../http/mount/mount-point.ts';
 import { holderSearchMs, stoppingHolderWaitMsMax, unsharedHolderWaitMsMax } from '../limits.ts';
 import { dataEntries } from '../node/data-entries.ts';
-import { NodeError } from '../node-error.ts';
+import { invalidSettings, NodeError } from '../node-error.ts';
 import { isPortClosed, portNames } from '../settings/closed-ports.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { CurrentNode } from '../sharing/current-node.ts';
@@ -45,8 +45,7 @@ export async function startSharedNode(sharing: Sharing): Promise<Node> {
     settings.closedPorts === undefined ||
     portNames.some((name) => ports[name] === 0 && !isPortClosed(settings, name))
   )
-    throw new NodeError(
-      'invalidSettings',
+    throw invalidSettings(
       'shared needs a single node with dataDir, without TLS, logins and a peer port, and with a fixed number for each of its ports; otherwise run "ottla start" separately, and call connect() in each process',
     );
   const directory = resolve(settings.dataDir);

@@ -4,7 +4,7 @@ import { messageOf, type Platform, ThrottledLog, wait } from '@ottla/base';
 import type { TokenSettings } from '@ottla/broker';
 import type * as Jose from 'jose';
 import { tokenKeysAgeMsMax, tokenKeysPauseMs } from '../limits.ts';
-import { NodeError } from '../node-error.ts';
+import { invalidSettings } from '../node-error.ts';
 import { reasonOf, requestIssuer, trustOf } from './issuer-request.ts';
 
 export type KeysPlatform = Pick<Platform, 'clock' | 'timers' | 'logger'>;
@@ -26,7 +26,7 @@ export class IssuerKeys {
     try {
       trustOf(settings);
     } catch (error) {
-      throw new NodeError('invalidSettings', messageOf(error), { cause: error });
+      throw invalidSettings(messageOf(error), { cause: error });
     }
   }
 

@@ -30,7 +30,6 @@ import { isPortClosed } from '../settings/closed-ports.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import type { Undo } from './undo.ts';
 
-/** The open listeners. */
 export interface OpenClientListeners {
   /** The inter-broker listener. Undefined if the node is no broker. */
   readonly kafka: NetworkAddress | undefined;

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { ErrorCode, errorByCode, fileSystemError, type Platform, passwordOfFile, succeeded, wait } from '@ottla/base';
 import { type Broker, loginSettings } from '@ottla/broker';
 import { firstUserRetryMs } from '../limits.ts';
-import { NodeError } from '../node-error.ts';
+import { invalidSettings, type NodeError } from '../node-error.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import type { StartWatch } from './start-watch.ts';
 
@@ -39,5 +39,5 @@ async function readPassword(path: string): Promise<string> {
 }
 
 function problem(cause: string): NodeError {
-  return new NodeError('invalidSettings', `the user admin cannot be created from admin.password.file: ${cause}`);
+  return invalidSettings(`the user admin cannot be created from admin.password.file: ${cause}`);
 }

@@ -1,7 +1,7 @@
 /** The subdirectories of a host's further brokers: `brokers/1`, `brokers/2` and so on. The first broker has the data directory itself. */
 
 import type { FileSystem } from '@ottla/base';
-import { NodeError } from '../node-error.ts';
+import { invalidSettings } from '../node-error.ts';
 import { wantedBrokers } from '../settings/host-settings.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { dataEntries } from './data-entries.ts';
@@ -36,14 +36,12 @@ export async function furtherBrokersIn(files: FileSystem, directory: string): Pr
 export async function mustBeOnlyBroker(files: FileSystem, directory: string, settings: NodeSettings): Promise<void> {
   const wanted = wantedBrokers(settings.resolved);
   if (wanted !== 'auto' && wanted > 1)
-    throw new NodeError(
-      'invalidSettings',
+    throw invalidSettings(
       `brokers is ${wanted}, but only "ottla start" runs brokers as processes; in a program, use startCluster`,
     );
   const last = (await furtherBrokersIn(files, directory)).at(-1);
   if (last === undefined) return;
-  throw new NodeError(
-    'invalidSettings',
+  throw invalidSettings(
     `the directory ${directory} has the data of ${last + 1} brokers; nothing was changed; run them with "ottla start --brokers ${last + 1}", or move all records to the first one with "ottla start --brokers 1"`,
   );
 }

@@ -3,7 +3,7 @@ import { errorByCode, type Platform, succeeded, wait } from '@ottla/base';
 import { type Broker, loginSettings } from '@ottla/broker';
 import type { MetadataAccess } from '@ottla/metadata-core';
 import { firstUserRetryMs } from '../limits.ts';
-import { NodeError } from '../node-error.ts';
+import { invalidSettings } from '../node-error.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import type { StartWatch } from './start-watch.ts';
 
@@ -26,7 +26,7 @@ export async function createListedUsers(
       const result = await broker.services.users.ensure(user, password);
       if (succeeded(result)) break;
       if (errorByCode(result.code)?.retriable !== true)
-        throw new NodeError('invalidSettings', `the user ${user} of sasl.users cannot be created: ${result.message}`);
+        throw invalidSettings(`the user ${user} of sasl.users cannot be created: ${result.message}`);
       const pause = wait(timers, firstUserRetryMs);
       await watch.waitFor(() => `the user ${user} is not created yet`, pause);
     }

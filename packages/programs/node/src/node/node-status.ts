@@ -7,9 +7,8 @@ import { NodeError } from '../node-error.ts';
 import { httpApiOffBecause } from '../settings/http-api-off.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import type { AssembledNode } from './assemble.ts';
-import { absentReplicasText } from './host-replicas.ts';
 import type { HttpApi } from './http-api.ts';
-import { outOfSyncText } from './not-ready-text.ts';
+import { absentReplicasText, outOfSyncText } from './not-ready-text.ts';
 import type { StartWatch } from './start-watch.ts';
 
 export class NodeStatus implements HttpListenerSource {

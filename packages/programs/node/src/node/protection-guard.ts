@@ -14,7 +14,7 @@ import {
 } from '@ottla/metadata-core';
 import { writeFileAtomically } from '@ottla/raft-node';
 import { protectionsRetryMs } from '../limits.ts';
-import { NodeError } from '../node-error.ts';
+import { invalidSettings } from '../node-error.ts';
 import { configuredProtections, missingProtections, settingsBehind } from '../settings/listener-protections.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { storageSettings } from '../settings/storage-settings.ts';
@@ -115,8 +115,7 @@ export class ProtectionGuard {
     const missing = missingProtections(wanted, this.#configured);
     if (missing.every((name) => this.#mayDrop(name))) return;
     const given = settingValue(this.#node.settings.resolved, dropProtections);
-    throw new NodeError(
-      'invalidSettings',
+    throw invalidSettings(
       `node ${this.#node.identity.nodeId} does not start, because its settings are missing protections that ${origin}: ${missing.join(', ')}. Start it with the cluster's security settings (check --config, ${settingsBehind(missing)}). To turn these protections off on purpose, start it once with --set ${dropProtections.name}=${[...new Set([...given, ...missing])].join()}`,
     );
   }

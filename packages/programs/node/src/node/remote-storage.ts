@@ -10,7 +10,7 @@ import {
   topicConfigDeclarations,
 } from '@ottla/metadata-core';
 import { nodeObjectStoreTools } from '@ottla/platform-node';
-import { NodeError } from '../node-error.ts';
+import { invalidSettings } from '../node-error.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { securityOfNode } from '../settings/protections.ts';
 import { storageSettings } from '../settings/storage-settings.ts';
@@ -33,7 +33,7 @@ export async function remoteStorageOf(
   const { resolved } = settings;
   if (settingValue(resolved, storageSettings.url) === '') {
     if (!settingValue(resolved, storageConfigs.backupEnable)) return undefined;
-    throw new NodeError('invalidSettings', 'backup.enable needs a bucket; set remote.storage.url too');
+    throw invalidSettings('backup.enable needs a bucket; set remote.storage.url too');
   }
   const [store, { NodeStorage }] = await Promise.all([openStore(resolved), import('@ottla/tiers')]);
   const cacheBytes = settingValue(resolved, storageSettings.cacheBytes);
@@ -48,8 +48,7 @@ export function mustNeedNoBucket({ configs }: MetadataImage): void {
     for (const { name } of [topicConfigDeclarations.remoteStorageEnable, storageConfigs.backupEnable]) {
       if (values.get(name)?.toLowerCase() !== 'true') continue;
       const owner = name === storageConfigs.backupEnable.name ? 'the cluster' : `topic ${resourceOfKey(key).name}`;
-      throw new NodeError(
-        'invalidSettings',
+      throw invalidSettings(
         `${owner} has ${name}=true, but this node has no bucket; start it with the remote.storage.url of the cluster`,
       );
     }
@@ -86,5 +85,5 @@ export function bucketWarnings(
 /** The error of a start for one of the bucket; any other error as it is. */
 export function explainedStorageError(error: unknown): unknown {
   if (!(error instanceof ObjectStoreError)) return error;
-  return new NodeError('invalidSettings', `remote.storage.url cannot be used: ${error.message}`, { cause: error });
+  return invalidSettings(`remote.storage.url cannot be used: ${error.message}`, { cause: error });
 }

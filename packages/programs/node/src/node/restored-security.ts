@@ -1,5 +1,5 @@
 import { type Platform, settingValue } from '@ottla/base';
-import { NodeError } from '../node-error.ts';
+import { invalidSettings } from '../node-error.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { protectionTitles, securityOfNode } from '../settings/protections.ts';
 import { storageSettings } from '../settings/storage-settings.ts';
@@ -21,8 +21,7 @@ export function checkRestoredSecurity(
   const { allowOpen } = storageSettings;
   const message = `this node was restored from a cluster that had protections which its settings lack: ${missing.join(', ')}`;
   if (!settingValue(settings.resolved, allowOpen))
-    throw new NodeError(
-      'invalidSettings',
+    throw invalidSettings(
       `${message}. Start it with the security settings of the old nodes, or with those from "ottla security init DIR". To serve the records without these protections, add --set ${allowOpen.name}=true`,
     );
   logger.warn('restore.less_protected', { message });

@@ -2,7 +2,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { type Logger, type StringSetting, settingValue, systemCodeOf } from '@ottla/base';
 import { type LoadedTls, PemError, type PemFile, TlsFiles } from '@ottla/platform-node';
-import { NodeError } from '../node-error.ts';
+import { invalidSettings } from '../node-error.ts';
 import { namesPeers } from '../settings/joining.ts';
 import type { NodeSettings } from '../settings/node-settings.ts';
 import { expectsPeers } from '../settings/peer-port.ts';
@@ -31,7 +31,7 @@ export class PortFiles {
       const { path = '' } = Object(error.cause) as { path?: string };
       const isMissing = systemCodeOf(error.cause) === 'ENOENT' && path.endsWith(`node-${nodeId}.pem`);
       const advice = isMissing ? `; \`ottla security issue DIR --node ${nodeId}\` writes it` : '';
-      throw new NodeError('invalidSettings', error.message + advice, { cause: error });
+      throw invalidSettings(error.message + advice, { cause: error });
     }
   }
 

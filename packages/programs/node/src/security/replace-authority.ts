@@ -10,7 +10,7 @@ import { readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { explainFileError } from '@ottla/base';
 import { authorityDays } from '../limits.ts';
-import { NodeError } from '../node-error.ts';
+import { invalidSettings } from '../node-error.ts';
 import {
   authorityIn,
   authorityKeyName,
@@ -35,8 +35,7 @@ export async function replaceAuthority(
   const current = await authorityIn(directory);
   const due = dueStep(directory);
   if (step !== due)
-    throw new NodeError(
-      'invalidSettings',
+    throw invalidSettings(
       due === 1
         ? `no replacement of the CA is in progress in ${directory}, and nothing was written; to start a new one, give --step 1`
         : `the next step for ${directory} is ${due}, and nothing was written; when all nodes and clients have its present files, give --step ${due}`,

@@ -10,13 +10,12 @@ import { dirname, join } from 'node:path';
 import { domainToASCII } from 'node:url';
 import { explainFileError, hostAndPort } from '@ottla/base';
 import { authorityDays, certificateDaysDefault, clockSkewMs } from '../limits.ts';
-import { NodeError } from '../node-error.ts';
+import { invalidSettings, NodeError } from '../node-error.ts';
 import { nodeSettings } from '../settings/node-settings.ts';
 import { nodeIdMark, tlsSettings } from '../settings/tls-settings.ts';
 import type { KeyedCertificate, Validity } from './certificates.ts';
 import { clientProperties, nodeYaml, profileYaml } from './security-texts.ts';
 
-/** The certificates to issue. */
 export interface CertificateWishes {
   /** The host names and IP addresses of each node, by its id. The loopback addresses are always added. */
   readonly nodes?: ReadonlyMap<number, readonly string[]>;
@@ -248,5 +247,5 @@ async function replace(path: string, text: string, mode: number): Promise<void> 
 }
 
 function wrong(sentence: string): NodeError {
-  return new NodeError('invalidSettings', sentence);
+  return invalidSettings(sentence);
 }

@@ -4,7 +4,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { SettingSource } from '@ottla/base';
-import { NodeError } from '../node-error.ts';
+import { invalidSettings } from '../node-error.ts';
 import { isWildcard } from '../settings/client-listeners.ts';
 import { fileSource } from '../settings/sources.ts';
 import { initSecurity, issueCertificates } from './security-directory.ts';
@@ -49,7 +49,7 @@ export async function withTestSecurity<Started extends Stoppable>(
       nodes: new Map(nodeIds.map((id) => [id, hosts])),
     });
     const source = await fileSource(settingsPath, await readFile(settingsPath));
-    if ('sentence' in source) throw new NodeError('invalidSettings', source.sentence);
+    if ('sentence' in source) throw invalidSettings(source.sentence);
     const security = await securityIn(directory);
     const started = await start([source]);
     const stopStarted = started.stop.bind(started);

@@ -7,7 +7,6 @@ import { containerMemoryBytes } from '@ottla/platform-node';
 import { grantedMemoryShare, heapMemoryFactor } from '../limits.ts';
 import type { NodeSettings } from './node-settings.ts';
 
-/** The memory limits of this process. */
 export interface GrantedMemory {
   /** The limit of the container (cgroup version 1 or 2) in bytes; 0 if there is none. */
   readonly containerBytes: number;

@@ -20,7 +20,6 @@ import { type JoinSettingDeclarations, joinSettings } from './joining.ts';
 import { type ListenerSettingDeclarations, listenerSettings } from './listener-settings.ts';
 import type { PortSecurity } from './security.ts';
 
-/** The resolved settings of a node. */
 export interface NodeSettings {
   readonly dataDir: string;
   readonly nodeId: number | undefined;
@@ -46,7 +45,6 @@ export interface NodeSettings {
   readonly closedPorts?: readonly ('kafka' | 'grpc' | 'peer' | 'http')[];
   readonly logLevel: 'debug' | 'info' | 'warn' | 'error' | 'silent';
   readonly advertisedHost: BrokerSettings['advertisedHost'];
-  /** The listeners for clients. */
   readonly listeners: ClientListeners;
   readonly security: PortSecurity;
   /** One sentence for each source with settings of Apache Kafka that are ignored, and for each port that they move. */
@@ -61,8 +59,6 @@ export interface RoutedHost {
   readonly peers: readonly string[];
 }
 
-const portReason = 'a TCP port; 0 lets the system choose a free one';
-
 function port(name: string, value: number, documentation: string): NumberSetting {
   return {
     name,
@@ -71,116 +67,11 @@ function port(name: string, value: number, documentation: string): NumberSetting
     default: value,
     min: 0,
     max: 65_535,
-    boundReason: portReason,
+    boundReason: 'a TCP port; 0 lets the system choose a free one',
     applies: 'restart',
   };
 }
 
-const dataDir: StringSetting = {
-  name: 'data.dir',
-  documentation: 'The directory where the node stores all its persistent data. Only one node at a time can use it.',
-  kind: 'string',
-  default: './ottla-data',
-  charsMin: 1,
-  boundReason: 'write . for the current directory',
-  applies: 'restart',
-};
-
-const nodeId: NumberSetting = {
-  name: 'node.id',
-  documentation:
-    'The id of this node in its cluster. With -1, the node uses the id stored in its data directory, or, if the directory is new, 1 or an id from the cluster that it joins.',
-  kind: 'int',
-  default: -1,
-  min: -1,
-  max: 2_147_483_647,
-  boundReason: 'Kafka clients carry node ids in 31 bits',
-  applies: 'restart',
-};
-
-const clusterId: StringSetting = {
-  name: 'cluster.id',
-  documentation:
-    'The id of the cluster that this node must belong to. If empty, the node uses the id stored in its data directory, or a new id if there is none.',
-  kind: 'string',
-  default: '',
-  charsMax: 64,
-  applies: 'restart',
-};
-
-const clusterGeneration: NumberSetting = {
-  name: 'cluster.generation',
-  documentation:
-    'Increase this by one on all nodes after you restore their data directories from backups. The first metadata leader then closes all coordination sessions and restarts all watches, because clients may have seen changes that are missing from the backups. Keep the new value afterwards.',
-  kind: 'int',
-  default: 0,
-  min: 0,
-  max: 2_147_483_647,
-  boundReason: 'the same maximum as for node ids',
-  applies: 'restart',
-};
-
-const roles: ListSetting<'metadata' | 'broker'> = {
-  name: 'roles',
-  documentation:
-    'The roles of this node. A `metadata` node votes on changes to the cluster metadata. A `broker` stores partitions and serves Kafka clients. A broker-only node joins the cluster automatically and never votes. A metadata-only node has no Kafka listener.',
-  kind: 'list',
-  default: ['metadata', 'broker'],
-  allowed: ['metadata', 'broker'],
-  itemsMin: 1,
-  applies: 'restart',
-};
-
-const metadataNodes: ListSetting = {
-  name: 'metadata.nodes',
-  aliases: ['controller.quorum.voters'],
-  documentation:
-    "The initial voters of the metadata quorum, such as `1@host:port,2@host:port`. Each entry has a node's id and the address at which other nodes reach its peer port. Use the same list on all nodes. If empty, this node forms a single-node cluster, unless it has `join` or its directory belongs to a larger cluster. A node that is not in the list waits until you add it with `ottla cluster members add`, unless it is a broker-only node or a standby voter. `controller.quorum.voters` is an alias for this setting.",
-  kind: 'list',
-  default: [],
-  applies: 'restart',
-};
-
-const metadataStandby: BooleanSetting = {
-  name: 'metadata.standby',
-  documentation:
-    'Whether this node is a standby voter. A standby voter joins the cluster automatically, but does not vote until it replaces a lost voter. It needs the `metadata` role, and must not be listed in its own `metadata.nodes`.',
-  kind: 'boolean',
-  default: false,
-  applies: 'restart',
-};
-
-const nativeCalls: BooleanSetting = {
-  name: 'native.calls.enable',
-  documentation:
-    'Whether the node uses the `koffi` package for system calls that Node.js does not provide, such as `sendfile` and `io_submit`. If false, the node never loads that package, and uses more CPU.',
-  kind: 'boolean',
-  default: true,
-  applies: 'restart',
-};
-
-const host: StringSetting = {
-  name: 'host',
-  documentation:
-    "The address that all listeners listen on. `0.0.0.0` means all of the machine's IPv4 addresses. `::` also includes its IPv6 addresses, if it has any.",
-  kind: 'string',
-  default: '127.0.0.1',
-  charsMin: 1,
-  charsMax: 255,
-  boundReason: 'write 0.0.0.0 for all addresses of the machine',
-  applies: 'restart',
-};
-
-const logLevel: EnumSetting<'debug' | 'info' | 'warn' | 'error' | 'silent'> = {
-  name: 'log.level',
-  documentation: 'The minimum level of the events that the node logs.',
-  kind: 'enum',
-  default: 'info',
-  allowed: ['debug', 'info', 'warn', 'error', 'silent'],
-  applies: 'restart',
-};
-
-/** One declaration per setting. */
 export interface NodeSettingDeclarations
   extends HostSettingDeclarations,
     HttpSettingDeclarations,
@@ -202,17 +93,86 @@ export interface NodeSettingDeclarations
   readonly logLevel: EnumSetting<'debug' | 'info' | 'warn' | 'error' | 'silent'>;
 }
 
-/** The declarations by their names in the code. */
 export const nodeSettings: NodeSettingDeclarations = {
-  dataDir,
+  dataDir: {
+    name: 'data.dir',
+    documentation: 'The directory where the node stores all its persistent data. Only one node at a time can use it.',
+    kind: 'string',
+    default: './ottla-data',
+    charsMin: 1,
+    boundReason: 'write . for the current directory',
+    applies: 'restart',
+  },
   ...joinSettings,
-  nodeId,
-  clusterId,
-  clusterGeneration,
-  roles,
-  metadataNodes,
-  metadataStandby,
-  host,
+  nodeId: {
+    name: 'node.id',
+    documentation:
+      'The id of this node in its cluster. With -1, the node uses the id stored in its data directory, or, if the directory is new, 1 or an id from the cluster that it joins.',
+    kind: 'int',
+    default: -1,
+    min: -1,
+    max: 2_147_483_647,
+    boundReason: 'Kafka clients carry node ids in 31 bits',
+    applies: 'restart',
+  },
+  clusterId: {
+    name: 'cluster.id',
+    documentation:
+      'The id of the cluster that this node must belong to. If empty, the node uses the id stored in its data directory, or a new id if there is none.',
+    kind: 'string',
+    default: '',
+    charsMax: 64,
+    applies: 'restart',
+  },
+  clusterGeneration: {
+    name: 'cluster.generation',
+    documentation:
+      'Increase this by one on all nodes after you restore their data directories from backups. The first metadata leader then closes all coordination sessions and restarts all watches, because clients may have seen changes that are missing from the backups. Keep the new value afterwards.',
+    kind: 'int',
+    default: 0,
+    min: 0,
+    max: 2_147_483_647,
+    boundReason: 'the same maximum as for node ids',
+    applies: 'restart',
+  },
+  roles: {
+    name: 'roles',
+    documentation:
+      'The roles of this node. A `metadata` node votes on changes to the cluster metadata. A `broker` stores partitions and serves Kafka clients. A broker-only node joins the cluster automatically and never votes. A metadata-only node has no Kafka listener.',
+    kind: 'list',
+    default: ['metadata', 'broker'],
+    allowed: ['metadata', 'broker'],
+    itemsMin: 1,
+    applies: 'restart',
+  },
+  metadataNodes: {
+    name: 'metadata.nodes',
+    aliases: ['controller.quorum.voters'],
+    documentation:
+      "The initial voters of the metadata quorum, such as `1@host:port,2@host:port`. Each entry has a node's id and the address at which other nodes reach its peer port. Use the same list on all nodes. If empty, this node forms a single-node cluster, unless it has `join` or its directory belongs to a larger cluster. A node that is not in the list waits until you add it with `ottla cluster members add`, unless it is a broker-only node or a standby voter. `controller.quorum.voters` is an alias for this setting.",
+    kind: 'list',
+    default: [],
+    applies: 'restart',
+  },
+  metadataStandby: {
+    name: 'metadata.standby',
+    documentation:
+      'Whether this node is a standby voter. A standby voter joins the cluster automatically, but does not vote until it replaces a lost voter. It needs the `metadata` role, and must not be listed in its own `metadata.nodes`.',
+    kind: 'boolean',
+    default: false,
+    applies: 'restart',
+  },
+  host: {
+    name: 'host',
+    documentation:
+      "The address that all listeners listen on. `0.0.0.0` means all of the machine's IPv4 addresses. `::` also includes its IPv6 addresses, if it has any.",
+    kind: 'string',
+    default: '127.0.0.1',
+    charsMin: 1,
+    charsMax: 255,
+    boundReason: 'write 0.0.0.0 for all addresses of the machine',
+    applies: 'restart',
+  },
   kafkaPort: port('kafka.port', 9092, 'The port for the Kafka wire protocol.'),
   grpcPort: port('grpc.port', 9093, 'The port for the public gRPC API.'),
   peerPort: port('peer.port', 9094, 'The port for gRPC traffic between nodes.'),
@@ -220,8 +180,22 @@ export const nodeSettings: NodeSettingDeclarations = {
   ...hostSettings,
   ...httpSettings,
   ...listenerSettings,
-  nativeCalls,
-  logLevel,
+  nativeCalls: {
+    name: 'native.calls.enable',
+    documentation:
+      'Whether the node uses the `koffi` package for system calls that Node.js does not provide, such as `sendfile` and `io_submit`. If false, the node never loads that package, and uses more CPU.',
+    kind: 'boolean',
+    default: true,
+    applies: 'restart',
+  },
+  logLevel: {
+    name: 'log.level',
+    documentation: 'The minimum level of the events that the node logs.',
+    kind: 'enum',
+    default: 'info',
+    allowed: ['debug', 'info', 'warn', 'error', 'silent'],
+    applies: 'restart',
+  },
 };
 
 /** The flag of a setting: `kafka.port` is `--kafka-port`. */

@@ -12,7 +12,7 @@ import {
 } from '@ottla/base';
 import { brokerSettingDeclarations, brokerSettings, loginSettingProblems } from '@ottla/broker';
 import { brokerConfigsOfNodes } from '@ottla/metadata-core';
-import { NodeError } from '../node-error.ts';
+import { invalidSettings } from '../node-error.ts';
 import {
   type ClientListeners,
   clientListeners,
@@ -78,7 +78,7 @@ export function resolveNodeSettings(
   sentences.push(...brokerCountProblems(resolved, settings.roles));
   if (sentences.length > 0) {
     const head = sentences.length === 1 ? 'A setting is wrong' : `${sentences.length} settings are wrong`;
-    throw new NodeError('invalidSettings', [`${head}:`, ...sentences.map((text) => `  ${text}`)].join('\n'));
+    throw invalidSettings([`${head}:`, ...sentences.map((text) => `  ${text}`)].join('\n'));
   }
   return Object.freeze(settings);
 }

@@ -13,7 +13,7 @@ import { foundRestoredLog } from '@ottla/metadata-service';
 import type { Backup, OpenPoint, PointSecurity } from '@ottla/tiers';
 import { takeDataDirectory } from '../node/data-directory.ts';
 import { markInitialised, randomId, takeIdentity, unfinishedRestoreName } from '../node/identity/identity.ts';
-import { NodeError } from '../node-error.ts';
+import { invalidSettings } from '../node-error.ts';
 import { protectionTitles, securityInMetadata } from '../settings/protections.ts';
 import { type BackupLocation, withBackup } from './backup-location.ts';
 import { beginRestore, removeIfUnused } from './unfinished-restore.ts';
@@ -158,7 +158,7 @@ export async function restoreInto(
     new Set(nodeIds).size < nodeIds.length ||
     !nodeIds.every((id) => Number.isInteger(id) && id >= 0)
   )
-    throw new NodeError('invalidSettings', 'name each node of the new cluster once, by its id');
+    throw invalidSettings('name each node of the new cluster once, by its id');
   const unfinished = `${directory}/${unfinishedRestoreName}`;
   const { restoredImage, restoredLogSettings } = await import('@ottla/tiers');
   const open = await beginRestore(files, directory, backup, options);

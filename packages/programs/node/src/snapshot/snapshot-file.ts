@@ -35,9 +35,7 @@ const kind = { description: 1, records: 2, end: 3 } as const;
 
 /** Creates the parts of a file, which are written one after another. */
 export interface SnapshotWriter {
-  /** The header of the file. */
   readonly head: Uint8Array;
-  /** The number of records so far. */
   readonly recordCount: number;
   part(records: Uint8Array, count: number): Uint8Array;
   /** The last frame. A file without it is incomplete. */

@@ -3,7 +3,7 @@ import { formatSetting, hostAndPort, type SettingSource, type SettingValue, sett
 import { brokerSettings, memoryBytesMax } from '@ottla/broker';
 import { brokerIdStep } from '../limits.ts';
 import { brokerDirectoryAt } from '../node/further-brokers.ts';
-import { NodeError } from '../node-error.ts';
+import { invalidSettings } from '../node-error.ts';
 import { isWildcard, peerHost as reachablePeerHost } from '../settings/client-listeners.ts';
 import { brokerIdAt, hostSettings } from '../settings/host-settings.ts';
 import { namesPeers } from '../settings/joining.ts';
@@ -49,8 +49,7 @@ export function brokerSource(layout: HostLayout, index: number): SettingSource {
 /** Throws a `NodeError` (`invalidSettings`) if one of the brokers could not start with its settings. */
 export function checkLayout(layout: HostLayout): void {
   const problem = identityProblem(layout) ?? memoryProblem(layout) ?? portProblem(layout);
-  if (problem !== undefined)
-    throw new NodeError('invalidSettings', `${layout.indexes.length} brokers cannot run here: ${problem}`);
+  if (problem !== undefined) throw invalidSettings(`${layout.indexes.length} brokers cannot run here: ${problem}`);
   for (const index of layout.indexes) resolveNodeSettings([brokerSource(layout, index)]);
 }
 

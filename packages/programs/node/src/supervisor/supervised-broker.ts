@@ -6,7 +6,7 @@ import { isBatch, Link } from '../http/link.ts';
 import { startNodeWith } from '../launch/start-node.ts';
 import type { AssembledNode } from '../node/assemble.ts';
 import type { NodeStatus } from '../node/node-status.ts';
-import { NodeError } from '../node-error.ts';
+import { invalidSettings, NodeError } from '../node-error.ts';
 import { environmentWarnings } from '../settings/environment-warnings.ts';
 import { type NodeSettings, nodeSettings } from '../settings/node-settings.ts';
 import { resolveNodeSettings } from '../settings/resolve.ts';
@@ -18,7 +18,7 @@ type Prepare = (settings: NodeSettings) => void;
 
 /** Resolves with the exit code. `version` is that of the supervisor, and `prepare` runs before the node starts. */
 export async function runSupervisedBroker(version: string, prepare: Prepare): Promise<number> {
-  if (process.send === undefined) throw new NodeError('invalidSettings', 'this process has no supervisor');
+  if (process.send === undefined) throw invalidSettings('this process has no supervisor');
   if (version !== ottlaVersion)
     throw new NodeError('io', `version ${ottlaVersion} was installed while the supervisor ran; restart the supervisor`);
   // Terminals and service managers signal all processes at once. The first broker may be the only voter, and must stop last.

@@ -159,13 +159,7 @@ function eachData(format: (json: string) => string): TransformStream<string, Uin
 }
 
 /** Reads `/api/v1/topics/TOPIC/…` and `/api/v1/queues/QUEUE/topics/TOPIC/…` as the router does. */
-function partsOf(url: string): {
-  isRest: boolean;
-  kind: string;
-  topic: string;
-  rest: string[];
-  query: URLSearchParams;
-} {
+function partsOf(url: string) {
   const { pathname, searchParams: query } = new URL(`http://node${url}`);
   const [api, , kind = '', ...names] = pathname
     .split('/')

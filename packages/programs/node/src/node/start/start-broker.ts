@@ -2,25 +2,32 @@
  * The fourth phase of a start: create the broker, start it, and create the users that the settings name. The ports for clients are still
  * closed, so no login can fail for lack of these users.
  */
-import { type BrokerId, ottlaVersion, type RpcCallInfo } from '@ottla/base';
-import { type Broker, type BrokerOptions, createBroker, type NodeFinding } from '@ottla/broker';
+import { type BrokerId, ottlaVersion, type Platform, type RpcCallInfo } from '@ottla/base';
+import {
+  type Broker,
+  type BrokerOptions,
+  createBroker,
+  type LoginOptions,
+  loginSettings,
+  type NodeFinding,
+} from '@ottla/broker';
+import { nodeHashing } from '@ottla/platform-node';
 import { stopGraceMs } from '../../limits.ts';
-import { loginOptions } from '../../login/login-options.ts';
 import { tokenFindings } from '../../login/token-findings.ts';
+import { createTokenVerifier } from '../../login/token-verifier.ts';
+import type { NodeSettings } from '../../settings/node-settings.ts';
 import { openPorts } from '../../settings/security.ts';
 import type { OpenListener } from '../client-listeners.ts';
-import { probeDisk, probedDirectories } from '../disk-probe.ts';
+import { probeDisk, probedDirectories, syncTimes } from '../disk-probe.ts';
 import { createFirstUser } from '../first-user.ts';
+import { type KeyedNode, pairProofFor } from '../identity/pair-proof.ts';
 import { watchStandbyCalls } from '../identity/standby-claim.ts';
 import { kafkaConfigsOf } from '../kafka-configs.ts';
 import { keptPaths } from '../kept-directories.ts';
 import { createListedUsers } from '../listed-users.ts';
 import { foreignCallFindings } from '../metadata.ts';
 import { watchMetadataCopy } from '../metadata-findings.ts';
-import { mirroringOf } from '../mirroring.ts';
 import { nodeFindings, openDirectoryFindings } from '../node-findings.ts';
-import { standbyOf } from '../standby.ts';
-import { syncTimes } from '../sync-times.ts';
 import type { NodeWithLogs } from './open-storage.ts';
 import { isBroker, type Start } from './start.ts';
 
@@ -124,5 +131,43 @@ async function diagnosisOptions(
     keptPaths: () => keptPaths(platform.files, directory),
     probePeers: () => made.peerChecks.probeAll(),
     readPath,
+  };
+}
+
+/** What the broker of a node needs for logins. */
+function loginOptions(settings: NodeSettings, platform: Pick<Platform, 'clock' | 'timers' | 'logger'>): LoginOptions {
+  const { issuers } = loginSettings(settings.resolved);
+  return {
+    hashing: nodeHashing,
+    verifyToken: issuers.length === 0 ? undefined : createTokenVerifier(issuers, platform),
+    isSecured: settings.security.isSecured,
+  };
+}
+
+/** Loads the code for mirrors. The broker asks for it when the cluster has a mirror, or at the first call about one. */
+function mirroringOf(platform: Platform, settings: NodeSettings): BrokerOptions['mirroring'] {
+  return async (parts) => {
+    const [{ NodeMirroring }, { sourceSecurity }, { httpGet }] = await Promise.all([
+      import('@ottla/mirror'),
+      import('../../security/source-security.ts'),
+      import('../http-get.ts'),
+    ]);
+    return new NodeMirroring({ ...platform, ...parts, security: sourceSecurity(settings) }, httpGet);
+  };
+}
+
+/** Loads the code for two sites. The broker asks for it when the cluster is paired, or at the first call that pairs it. */
+function standbyOf(platform: Platform, node: KeyedNode): BrokerOptions['standby'] {
+  return async (parts) => {
+    const [{ NodeStandby }, { sourceSecurity }] = await Promise.all([
+      import('@ottla/standby'),
+      import('../../security/source-security.ts'),
+    ]);
+    return new NodeStandby({
+      ...platform,
+      ...parts,
+      security: sourceSecurity(node.settings, 'pair'),
+      pairProofFor: (call) => pairProofFor(node, call),
+    });
   };
 }
