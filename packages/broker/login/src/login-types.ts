@@ -57,7 +57,6 @@ export type VerifyToken = (token: string) => Promise<
   | { readonly refusal: LoginRefusal }
 >;
 
-/** What a broker needs for logins. */
 export interface LoginOptions {
   readonly hashing: Hashing;
   /** Undefined if the node accepts no tokens. */

@@ -49,11 +49,9 @@ export interface OpenCall {
 /** An operation, with Kafka's names. */
 export type Operation = Exclude<keyof typeof AclOperation, 'all'>;
 
-/** The object of an operation. */
 export interface Resource {
   readonly kind: keyof typeof AclResourceType;
   readonly name: string;
 }
 
-/** The cluster as a resource. */
 export const clusterResource: Resource = { kind: 'cluster', name: 'kafka-cluster' };

@@ -27,7 +27,6 @@ import { errorOf, RegistryError } from './registry-error.ts';
 /** Which versions count: those that are not deleted, all, or only those that are deleted softly. */
 export type DeletedFilter = 'without' | 'with' | 'only';
 
-/** A version with its schema. */
 export interface RegisteredSchema extends StoredSchema, SchemaUse {}
 
 /** A list that may be long. It has undefined for each entry that it leaves out, so that its reader can pause after any amount of work. */

@@ -35,7 +35,6 @@ export interface CompareJob {
 }
 
 export interface ValidateJob {
-  /** The parts of the records to check. */
   readonly parts: readonly RecordPart[];
   /** By the id or GUID in the records. `key` differs for different schemas, so that a worker can keep their codecs. */
   readonly schemas: Readonly<Record<string, ResolvedSchema & { readonly key: string }>>;
@@ -88,7 +87,6 @@ export interface SchemaWorkers {
   ): Promise<SchemaJobs[Kind]['result']>;
 }
 
-/** Why one record is invalid. */
 export interface RecordFault {
   /** The index in the batch, from 0. */
   readonly index: number;

@@ -3,7 +3,6 @@ import type { PeerCallServer } from './peers/peer-call-server.ts';
 import type { PeerCalls } from './peers/peer-calls.ts';
 import type { ServiceContext } from './service-context.ts';
 
-/** The parts of a broker that mirroring uses. */
 export interface MirroringParts extends ServiceContext<'clock' | 'nodeId' | 'metadata' | 'defaults' | 'partitions'> {
   readonly services: BrokerServices;
   readonly peers: Pick<PeerCalls, 'call'>;

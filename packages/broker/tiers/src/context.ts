@@ -15,7 +15,6 @@ export type StorageConfig = {
   readonly [Name in keyof typeof storageConfigs]: (typeof storageConfigs)[Name]['default'];
 };
 
-/** What the parts of one node share. */
 export interface StorageContext extends RemoteStorageParts, StoragePorts {
   readonly bucket: Bucket;
   readonly security?: PointSecurity | undefined;

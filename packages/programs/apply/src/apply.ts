@@ -1,10 +1,9 @@
 /** One run of `apply`: read, plan, validate, change, and compare again. It keeps no state, so the next run continues a broken one. */
-import { messageOf } from '@ottla/base';
+import { messageOf, topicsText } from '@ottla/base';
 import { ApplyError, type Problem } from './apply-error.ts';
 import { type Clients, collect, retrying } from './cluster/clients.ts';
 import { consultUses } from './cluster/consult-uses.ts';
 import { readState } from './cluster/read-state.ts';
-import { singleCopyNotes } from './cluster/single-copies.ts';
 import { performStep, validateStep } from './cluster/steps.ts';
 import { keyIndexConfig } from './configs.ts';
 import type { ClusterFile } from './model.ts';
@@ -137,4 +136,24 @@ async function compareAgain(clients: Clients, file: ClusterFile, options: ApplyO
     });
   if (remaining.length + plan.problems.length === 0) return [];
   throw new ApplyError('incomplete', file.path, [...remaining, ...plan.problems]);
+}
+
+/** Warns of topics with three or more replicas in the file that inherit `min.insync.replicas=1`, as those from earlier versions do. */
+async function singleCopyNotes({ admin }: Clients, file: ClusterFile): Promise<readonly string[]> {
+  const config = 'min.insync.replicas';
+  if (file.brokers.some(({ name, configs }) => name === 'all' && Number(configs[config]) > 1)) return [];
+  const named = file.topics.filter(({ replicationFactor = 0, configs }) => replicationFactor >= 3 && !configs[config]);
+  const values = await collect(
+    named.map(({ name }) => name),
+    async (name) => {
+      // The topic may not exist yet.
+      const [found] = await admin.describeConfigs({ type: 'topic', name }, [config]).catch(() => []);
+      return found?.source === 'topic' ? undefined : found?.value;
+    },
+  );
+  const names = [...values.keys()].filter((name) => values.get(name) === '1');
+  if (names.length === 0) return [];
+  return [
+    `${config} is 1 for ${topicsText(names)}, so acks=all may be acknowledged with one copy; beside replicationFactor, write the config ${config}: 2`,
+  ];
 }

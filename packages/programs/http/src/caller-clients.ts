@@ -18,7 +18,6 @@ import {
 } from './limits.ts';
 import type { NodeAccess } from './node-access.ts';
 
-/** The clients of one caller. */
 export class CallerClients {
   readonly #options: ClientOptions;
   readonly #readers: Map<Consumer, string>;

@@ -7,7 +7,6 @@ import { type CopiedPartition, forcedPromotionOf } from '../core/stop-reasons.ts
 import { busyWaitMs, fetchWaitMs, partitionsPerPauseMs, retryMsMin } from '../limits.ts';
 import type { CopyContext, Cursor, PartitionCopier } from './partition-copier.ts';
 
-/** The parts that the loops of one mirror share. */
 export interface LoopMirror {
   readonly client: SourceClient;
   readonly rate: RateLimit;

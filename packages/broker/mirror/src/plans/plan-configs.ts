@@ -2,7 +2,6 @@
 import { formatSetting, parseSetting } from '@ottla/base';
 import { ConfigResourceType, ConfigSource, configValueProblem, type EffectiveConfig } from '@ottla/metadata-core';
 
-/** A config of a topic with its value in effect at the source. */
 export interface SourceTopicConfig {
   readonly name: string;
   readonly value: string | null;

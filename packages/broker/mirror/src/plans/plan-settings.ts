@@ -5,7 +5,6 @@
 import { ConfigSource } from '@ottla/metadata-core';
 import { blocker, forMove, type Notice, remark, warning } from './notices.ts';
 
-/** A broker setting with its value in effect. */
 export interface BrokerSetting {
   readonly name: string;
   readonly value: string | null | undefined;

@@ -42,7 +42,6 @@ export interface ClusterDescription {
   readonly version: string;
 }
 
-/** The options of `ClusterService.describe`. */
 export interface DescribeNodesOptions {
   /** Fenced nodes are included only on request. */
   readonly includeFenced?: boolean;

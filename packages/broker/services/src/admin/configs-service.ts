@@ -45,7 +45,6 @@ export interface DescribedResource extends NamedResource {
 /** A cache of descriptions, by the configs that are set on a topic. Topics with the same configs share one description. */
 export type KnownDescriptions = Map<string, readonly ConfigDescription[]>;
 
-/** The result of changes to one resource. */
 export interface AlteredResource extends NamedResource {
   readonly outcome: ProtocolOutcome;
 }

@@ -2,7 +2,7 @@ import type { DiskSpace } from '@ottla/admission';
 import type { NetworkAddress, Timers } from '@ottla/base';
 import type { LogManager } from '@ottla/log';
 import { type Caller, clusterResource } from '@ottla/login';
-import { type MetadataAccess, whyKafkaIsClosed } from '@ottla/metadata-core';
+import { whyKafkaIsClosed } from '@ottla/metadata-core';
 import {
   countLed,
   countWithoutLeader,
@@ -17,24 +17,19 @@ import {
 import type { HungDisk } from '../disk/disk-watch.ts';
 import { damagedReplicasShownMax, diskExaminationMsMax, unfreedLogsShownMax } from '../limits.ts';
 import type { ServiceContext } from '../service-context.ts';
-import type { ClusterService } from './cluster-service.ts';
+import type { ClusterContext, ClusterService } from './cluster-service.ts';
 import { flawFindings } from './flaw-findings.ts';
 import { listenerFindings } from './listener-findings.ts';
 import type { MayDescribe, NodeFinding } from './node-finding.ts';
 import { formerReplicaFindings, orphanFindings } from './orphan-findings.ts';
 import { OutdatedClients } from './outdated-clients.ts';
 
-export interface DiagnosisContext extends ServiceContext<'admission' | 'partitions' | 'clock'> {
-  readonly metadata: Pick<MetadataAccess, 'image' | 'quorum'>;
+export interface DiagnosisContext extends ServiceContext<'clock'>, Omit<ClusterContext, 'randomness'> {
   readonly diskSpace: Pick<DiskSpace, 'minBytes'>;
   readonly clockProblem: () => string | undefined;
   readonly timers: Pick<Timers, 'after'>;
   readonly hungDisks: () => readonly HungDisk[];
-  readonly logDirectory: string;
-  readonly freeBytes: () => Promise<number>;
-  readonly volumeBytes: () => Promise<number>;
   readonly handlesMax?: number | undefined;
-  readonly version: string;
   /** Measures some syncs in the log directory, in milliseconds. Undefined if the logs are in memory. */
   readonly measureSyncs?: (() => Promise<readonly number[]>) | undefined;
   readonly findings?: (mayDescribe: MayDescribe) => readonly NodeFinding[];

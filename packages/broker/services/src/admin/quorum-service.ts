@@ -17,7 +17,6 @@ import type { ServiceContext } from '../service-context.ts';
 import { submit } from '../submit.ts';
 import { audited } from './audited.ts';
 
-/** The collaborators of the service. */
 export type QuorumContext = ServiceContext<'metadata' | 'admission'>;
 
 /** The quorum and the brokers. */

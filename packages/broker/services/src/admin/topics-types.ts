@@ -42,7 +42,6 @@ export interface PartitionStorage {
   readonly sizeBytes: number;
 }
 
-/** The log directory and its content. */
 export interface LogDirectoryDescription {
   readonly error: ErrorCode;
   readonly path: string;

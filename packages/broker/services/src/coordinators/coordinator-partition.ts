@@ -6,7 +6,6 @@ import { type ActiveContext, ActiveCoordinator, type ReplyReceiver, type SendMes
 import type { LoadQueue } from './load-queue.ts';
 import { replayLog } from './replay-log.ts';
 
-/** The collaborators of a partition's coordinator. */
 export interface CoordinatorContext<Input, Reply, Message = never> extends ActiveContext {
   readonly logger: Logger;
   /** Creates a coordinator without records. */

@@ -14,7 +14,6 @@ import type { ReplyReceiver } from './active-coordinator.ts';
 import { type CoordinatorContext, CoordinatorPartition } from './coordinator-partition.ts';
 import { LoadWaiters } from './load-waiters.ts';
 
-/** The collaborators of a runtime. */
 export interface RuntimeContext<Input, Reply, Message = never>
   extends CoordinatorContext<Input, Reply, Message>,
     ServiceContext<'metadata' | 'partitions'> {

@@ -45,7 +45,6 @@ export class LoadWaiters {
     };
   }
 
-  /** The partitions for which requests wait. */
   get partitions(): ReadonlySet<number> {
     return new Set([...this.#waiters].map(({ partition }) => partition));
   }

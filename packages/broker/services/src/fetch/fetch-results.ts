@@ -1,11 +1,16 @@
 /** Builds the result of a fetch for one partition, and decides which error a client gets if the partition cannot be read. */
-import { type BufferRef, ErrorCode, type Offset } from '@ottla/base';
+import { type BrokerId, type BufferRef, ErrorCode, type Offset } from '@ottla/base';
 import type { ReadBatches } from '@ottla/log';
 import type { Caller } from '@ottla/login';
-import { hasCapability, type MetadataAccess } from '@ottla/metadata-core';
-import { type CurrentLeader, findPartition, type Partition } from '@ottla/partitions';
+import {
+  type BrokerRegistration,
+  hasCapability,
+  isActive,
+  type MetadataAccess,
+  type MetadataImage,
+} from '@ottla/metadata-core';
+import { type CurrentLeader, endpointFor, findPartition, type Partition } from '@ottla/partitions';
 import type { FetchedAbort, FetchPartition, FetchRequest, FetchResult } from './fetch-types.ts';
-import { nearestReplica } from './nearest-replica.ts';
 
 /** What to read from a partition, with known bounds. */
 export interface Reading {
@@ -16,7 +21,6 @@ export interface Reading {
 const none: readonly Uint8Array[] = Object.freeze([]);
 const noBufferRefs: readonly BufferRef[] = Object.freeze([]);
 
-/** The client of a fetch. */
 export interface Reader extends Pick<FetchRequest, 'isolation'> {
   readonly rack: string | undefined;
   readonly caller: Caller;
@@ -56,7 +60,6 @@ export function readingAt(
   return { ...foundFetch(partition, undefined, undefined), divergingEpoch };
 }
 
-/** The result of a successful read. */
 export function foundFetch(
   partition: Partition,
   found: ReadBatches | undefined,
@@ -170,4 +173,27 @@ export function failedFetch(error: ErrorCode, currentLeader?: CurrentLeader, par
  */
 function reportedEnd(partition: Partition | undefined, isolation: Reader['isolation'], logStartOffset: number): number {
   return Math.max(partition?.readEnd(isolation) ?? -1, logStartOffset);
+}
+
+/**
+ * The follower from which a client of this rack should read, as Kafka's `RackAwareReplicaSelector` selects it (KIP-392). Undefined: the
+ * leader, because it is on the same rack, or because no follower there has the offset and the client's listener.
+ */
+function nearestReplica(
+  { state, replicas }: Partition,
+  { brokers }: MetadataImage,
+  reader: { readonly rack: string; readonly caller: Caller; readonly offset: Offset },
+): BrokerId | undefined {
+  if (replicas === undefined || brokers.get(state.leader)?.rack === reader.rack) return undefined;
+  const onRack = replicas.holders(reader.offset).filter(({ follower }) => {
+    const broker = brokers.get(follower);
+    return isActive(broker) && broker.rack === reader.rack && isReachable(broker, reader.caller);
+  });
+  return onRack.sort((one, other) => other.endOffset - one.endOffset)[0]?.follower;
+}
+
+/** Whether the metadata response of this client contains an address of the broker. */
+function isReachable({ endpoints }: BrokerRegistration, { listener, through }: Caller): boolean {
+  if (listener === 'internal' || listener === 'http') return true;
+  return endpointFor(endpoints, listener, through) !== undefined;
 }

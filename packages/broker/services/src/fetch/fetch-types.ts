@@ -53,7 +53,6 @@ export interface FetchPartition {
   readonly lastFetchedEpoch: number;
 }
 
-/** The result of one partition. */
 export interface FetchResult {
   readonly error: ErrorCode;
   /** -1 if unknown. */
@@ -82,7 +81,6 @@ export interface FetchResult {
   readonly preferredReplica?: BrokerId;
 }
 
-/** An aborted transaction in the fetched range. */
 export interface FetchedAbort {
   readonly producerId: number;
   readonly firstOffset: number;

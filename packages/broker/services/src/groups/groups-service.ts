@@ -354,7 +354,6 @@ const fullHint =
 /** Requests of the classic protocol contain the message of the client. */
 type AnyRequest = { readonly groupId: string } | { readonly request: { readonly groupId: string } };
 
-/** The topics of the metadata, for the coordinators. */
 function topicsView(metadata: MetadataAccess): TopicsView {
   return {
     find: (name) => {

@@ -22,7 +22,6 @@ export interface OffsetItem {
   readonly partition: number;
 }
 
-/** An offset to commit. */
 export interface CommitItem extends OffsetItem {
   readonly offset: number;
   readonly leaderEpoch: number;

@@ -19,7 +19,6 @@ import type { PeerCallServer } from '../peers/peer-call-server.ts';
 import type { PeerCalls } from '../peers/peer-calls.ts';
 import type { ServiceContext } from '../service-context.ts';
 
-/** The collaborators. */
 export interface GroupLagContext extends ServiceContext<'nodeId' | 'clock' | 'timers' | 'logger' | 'metadata'> {
   readonly services: {
     readonly groups: GroupsService;

@@ -5,20 +5,16 @@ import { declareValue, type Metrics } from '@ottla/base';
 import type { LogManager } from '@ottla/log';
 import type { PartitionTable, Purgatory } from '@ottla/partitions';
 
-/** The sources of the values. */
 export interface Readable {
   readonly logManager: LogManager;
   readonly partitions: PartitionTable;
   readonly waiting: Purgatory;
   readonly admission: Admission;
   readonly diskSpace: DiskSpace;
-  /** The number of open connections of each listener. */
   readonly connections: ReadonlyMap<string, () => number>;
-  /** The registrations of all brokers. */
   readonly brokers: () => Iterable<{ readonly fenced: boolean }>;
   /** Undefined if the node is no broker. */
   readonly isReady: () => boolean | undefined;
-  /** The number of partitions of the cluster without a leader. */
   readonly withoutLeader: () => number;
 }
 

@@ -9,7 +9,6 @@ export const latencyBucketsSeconds: readonly number[] = [
   0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30,
 ];
 
-/** The listeners that serve requests. */
 export type ListenerName = 'kafka' | 'grpc';
 
 /**
@@ -27,14 +26,12 @@ const handleNames: ReadonlyMap<string, string> = new Map([
   ['Subscribe', 'read'],
 ]);
 
-/** The metrics of one API of one listener. */
 export interface ApiMeter {
   readonly requests: Count;
   readonly latency: Distribution;
   readonly stations: Readonly<Record<Station, Distribution>>;
 }
 
-/** The metrics of all requests, declared once. */
 export class RequestMetrics {
   readonly #clock: Clock;
   readonly #requests: Counter<'door' | 'api'>;
@@ -110,7 +107,6 @@ export class RequestTiming {
     meter.stations.queue.observe((begunMs - arrivedMs) / 1000);
   }
 
-  /** The handler has returned. */
   handled(): void {
     this.#handledMs = this.#respondedMs >= 0 ? this.#respondedMs : this.#clock.monotonicMs();
     this.#meter.stations.handle.observe((this.#handledMs - this.#begunMs) / 1000);

@@ -17,7 +17,6 @@ import type {
   PartitionQuery,
 } from './offsets-types.ts';
 
-/** The collaborators of the service. */
 export interface OffsetsContext
   extends ServiceContext<'metadata' | 'partitions' | 'admission' | 'waiting' | 'defaults'> {
   /** Runs a task after other work had its turn. */

@@ -21,7 +21,6 @@ import { peerCallsMax } from '../limits.ts';
 /** Serves one call. It must not reject, and its effects up to the first `await` have the order of the calls. */
 export type PeerHandler<Request, Response> = (request: Request) => Promise<Response>;
 
-/** What the server needs from its broker. */
 export interface PeerServerContext {
   readonly nodeId: BrokerId;
   readonly clusterId: () => string;
@@ -67,7 +66,6 @@ export class PeerCallServer {
     return (await this.#methods.get(path)?.handler(request as never)) as Response | undefined;
   }
 
-  /** Ends all streams. */
   close(): void {
     this.#context = undefined;
     for (const carrier of this.#carriers.values()) end(carrier);

@@ -18,7 +18,6 @@ interface PendingCall extends Deadline {
   readonly finish: (response: Uint8Array | undefined) => void;
 }
 
-/** The stream to one broker. */
 interface Link {
   readonly to: BrokerId;
   readonly channel: RpcChannel;

@@ -11,12 +11,12 @@ import {
   batchMagic,
   batchMagic2,
   batchMaxTimestamp,
+  batchRecordCount,
   batchSizeBytes,
 } from '@ottla/record-batch';
-import { recordFaultsMax } from '../limits.ts';
+import { recordFaultsMax, trustedTimeAheadMsMax } from '../limits.ts';
 import type { BatchOpener } from './batch-opener.ts';
 import { type PreparedBatch, withTimes } from './prepared-batch.ts';
-import { hasPlausibleHeader } from './trusted-batch.ts';
 
 export interface PreparationContext {
   readonly clock: Clock;
@@ -55,4 +55,24 @@ export function isPreparable(batch: Uint8Array, { maxMessageBytes }: LogSettings
 
 function isCodec(codec: number): boolean {
   return codec <= CodecId.zstd;
+}
+
+/**
+ * With `batch.validation=relaxed`, the header of a compressed batch can stand in for its records.
+ * Returns whether its timestamps and record count are plausible. If they are not, the broker reads the records, so a wrong
+ * timestamp in the header never gets a batch rejected.
+ *
+ * Old versions of sarama leave the maximum at -1. A maximum in seconds would hide the batch from a search by time, and
+ * one in microseconds would keep it for ever.
+ */
+function hasPlausibleHeader(batch: Uint8Array, settings: LogSettings, nowMs: number): boolean {
+  // A queue would try to deliver each of two billion records that 100 bytes claim to have.
+  if (batchRecordCount(batch, 0) > batch.length) return false;
+  if (settings.messageTimestampType === 'LogAppendTime') return true;
+  const baseMs = batchBaseTimestamp(batch, 0);
+  const maxMs = batchMaxTimestamp(batch, 0);
+  if (baseMs <= 0 || maxMs < baseMs) return false;
+  if (nowMs - baseMs > settings.messageTimestampBeforeMaxMs) return false;
+  if (maxMs - nowMs > Math.min(settings.messageTimestampAfterMaxMs, trustedTimeAheadMsMax)) return false;
+  return settings.retentionMs < 0 || nowMs - maxMs <= settings.retentionMs;
 }

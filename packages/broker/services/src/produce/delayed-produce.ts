@@ -42,7 +42,6 @@ export class DelayedProduce implements AppendWaiter, Deadline {
     this.#waitingCount += 1;
   }
 
-  /** Whether this slot is still waiting. */
   isWaiting(slot: number): boolean {
     return this.#waitingSlots[slot] !== undefined;
   }

@@ -33,7 +33,6 @@ export interface ProducePartition {
   readonly batches: Uint8Array | undefined;
 }
 
-/** The result of one partition. */
 export interface ProduceResult {
   readonly error: ErrorCode;
   /** A sentence, empty on success. */

@@ -33,7 +33,6 @@ import { scanLog } from './scan-log.ts';
 import { ScannedBatches, type ScannedMemory } from './scanned-batches.ts';
 import { type Loss, StateWriter } from './state-writer.ts';
 
-/** What the queues of a node share. */
 export interface QueueHost extends ReportHost {
   readonly scannedMemory: ScannedMemory;
   readonly wallClockTimers: WallClockTimers;

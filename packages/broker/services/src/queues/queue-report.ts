@@ -11,7 +11,6 @@ export interface QueueNames {
 
 export interface ReportHost extends QueuesContext {
   readonly memory: QueueMemory;
-  /** Counts events of a queue. */
   readonly count: (names: QueueNames, event: QueueEvent, records: number) => void;
 }
 

@@ -8,7 +8,6 @@ import { offsetsTopicName } from '../groups/groups-service.ts';
 import type { ServiceContext } from '../service-context.ts';
 import type { WriteGate } from './write-gate.ts';
 
-/** The collaborators. */
 export interface MarkerWriterContext extends ServiceContext<'metadata' | 'partitions' | 'clock' | 'crc32c'> {
   readonly gate: WriteGate;
   /** Appends a marker to `__consumer_offsets` through its coordinator. Undefined if that is not loaded. */

@@ -29,7 +29,6 @@ export interface TransactionsServiceContext extends ServiceContext<'metadata' | 
   readonly gate: WriteGate;
 }
 
-/** A transactional producer in one epoch. */
 interface TransactionalProducer extends ProducerEpoch {
   readonly transactionalId: string;
 }

@@ -17,7 +17,6 @@ export interface WriteGateContext {
   readonly soon: (task: () => void) => void;
 }
 
-/** The permission for one write. */
 export interface WritePass {
   /** NONE if the write may proceed, or else its error. Call it once: at the moment of the append, or when the write is given up. */
   use(): ErrorCode;

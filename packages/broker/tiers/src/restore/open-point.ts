@@ -22,7 +22,6 @@ import {
 } from '../bucket/catalog.ts';
 import { isGivenUpPoint } from '../core/given-up.ts';
 
-/** A point with its metadata. */
 export interface OpenPoint extends PointContent {
   readonly point: Point;
   readonly image: MetadataImage;

@@ -46,17 +46,14 @@ const connecting = new Map<string, Explanation>([
   ['EPIPE', { code: 'reset', why: (host, port) => `${host}:${port} closed the connection during a write` }],
 ]);
 
-/** The error of listening. */
 export function listenError(host: string, port: number, thrown: unknown): NetworkError {
   return explain(listening, 'listen', { host, port }, thrown);
 }
 
-/** The error of connecting. */
 export function connectError(host: string, port: number, thrown: unknown): NetworkError {
   return explain(connecting, 'connect', { host, port }, thrown);
 }
 
-/** The error that ended an open connection. */
 export function connectionError(host: string, port: number, thrown: unknown): NetworkError {
   return explain(connecting, 'keep the connection', { host, port }, thrown);
 }

@@ -34,7 +34,6 @@ export function outputBound(limits: DecompressionLimits, inputBytes: number): nu
   return Math.min(limits.outputBytesMax, Math.max(RATIO_FREE_BYTES, inputBytes * limits.ratioMax));
 }
 
-/** The error for damaged data. */
 export function corrupt(codec: string, what: unknown): CompressionError {
   return new CompressionError('corrupt', `${codec} data is damaged: ${messageOf(what)}; nothing of it is used`, {
     cause: what,

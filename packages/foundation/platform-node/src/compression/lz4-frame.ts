@@ -28,7 +28,6 @@ const reservedSizeBits = 0x8f;
 /** Set in the length of a block that is not compressed. */
 const storedBit = 0x8000_0000;
 
-/** A block within the frame. */
 interface Lz4Block {
   readonly at: number;
   readonly bytes: number;

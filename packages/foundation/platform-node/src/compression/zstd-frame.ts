@@ -22,7 +22,6 @@ export interface ZstdBlock {
   readonly isCompressed: boolean;
 }
 
-/** One frame with its blocks. */
 export interface ZstdFrame {
   readonly at: number;
   /** Beyond the end of the data if the frame is cut. */

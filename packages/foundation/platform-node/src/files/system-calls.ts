@@ -40,7 +40,6 @@ const callVoid = (start: (done: fs.NoParamCallback) => void): Promise<void> =>
     });
   });
 
-/** The system calls of Node. */
 export const nodeSystemCalls: SystemCalls = {
   open: (path, flags) => call((done) => fs.open(path, flags, 0o644, done)),
   close: (descriptor) => callVoid((done) => fs.close(descriptor, done)),

@@ -6,7 +6,6 @@ import { storeErrorCode } from './store-errors.ts';
 
 type Entry = readonly [key: Uint8Array, value: Uint8Array];
 
-/** Wraps an open store. */
 export class LevelKeyValueStore implements KeyValueStore {
   private readonly path: string;
   private readonly store: Level<Uint8Array, Uint8Array>;

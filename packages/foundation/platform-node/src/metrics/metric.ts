@@ -18,7 +18,6 @@ export interface Line {
   readonly metricName?: string;
 }
 
-/** A metric that can be printed. */
 export interface Metric extends MetricDeclaration {
   readonly lines: () => Line[];
 }

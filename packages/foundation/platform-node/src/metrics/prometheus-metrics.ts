@@ -2,11 +2,10 @@
  * The metrics port. A scrape is divided into turns of the event loop, so that requests are served meanwhile, however many
  * series there are.
  */
-import { assert, type Metrics } from '@ottla/base';
+import { assert, type MetricDeclaration, type Metrics } from '@ottla/base';
 import { linesPerTurnMax, scrapeTurnMsMax } from '../limits.ts';
-import { counterOf, type Declared, gaugeOf, histogramOf, type Metric, readingOf } from './metric.ts';
+import { counterOf, type Declared, gaugeOf, histogramOf, type Line, type Metric, readingOf } from './metric.ts';
 import { ProcessMetrics } from './process-metrics.ts';
-import { formatMetric } from './text-format.ts';
 
 export interface PrometheusMetricsOptions {
   /** Whether to include metrics of the process: memory, processor time, event loop. Default: true. */
@@ -63,4 +62,32 @@ async function print(metrics: readonly Metric[]): Promise<string> {
 
 function nextTurn(): Promise<void> {
   return new Promise((resolve) => void setImmediate(resolve));
+}
+
+/** The two comments of a metric and its samples, without a final line break. */
+function formatMetric({ name, help, type }: MetricDeclaration, lines: readonly Line[]): string {
+  const samples = lines.map(({ metricName = name, labels, value }) => {
+    return `${metricName}${formatLabels(labels)} ${formatValue(value)}`;
+  });
+  return [`# HELP ${name} ${escapeHelp(help)}`, `# TYPE ${name} ${type}`, ...samples].join('\n');
+}
+
+function formatLabels(labels: Line['labels']): string {
+  const pairs = Object.entries(labels).map(([name, value]) => `${name}="${escapeLabel(String(value))}"`);
+  return pairs.length === 0 ? '' : `{${pairs.join(',')}}`;
+}
+
+function formatValue(value: number): string {
+  if (value === Infinity) return '+Inf';
+  if (value === -Infinity) return '-Inf';
+  // Prometheus ignores the case of NaN. Earlier Ottla releases spell it like this.
+  return Number.isNaN(value) ? 'Nan' : String(value);
+}
+
+function escapeHelp(text: string): string {
+  return text.replaceAll('\\', '\\\\').replaceAll('\n', '\\n');
+}
+
+function escapeLabel(text: string): string {
+  return escapeHelp(text).replaceAll('"', '\\"');
 }

@@ -30,7 +30,6 @@ export interface NodeWorkerPoolOptions {
 /** Loads a program that is written in TypeScript. */
 const sourceLoader = new URL('./source-loader.mjs', import.meta.url);
 
-/** The response of a worker to a task. */
 export type TaskResult = { readonly output: object } | { readonly failure: string };
 
 /** A thread and its tasks. */
