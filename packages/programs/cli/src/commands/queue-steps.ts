@@ -48,7 +48,7 @@ export function changeRun(
     if (action === 'cancel') return cancelJob(clients, queue, id, flags);
     const { wasDelayed, waitsInSteps } = await promoteJob(clients, queue, id);
     if (waitsInSteps === undefined) return wasDelayed;
-    throw new Error(`job ${id} still waits for ${waitsInSteps}; promote ends only a delay or abackoff`);
+    throw new Error(`job ${id} still waits for ${waitsInSteps}; promote ends only a delay or a backoff`);
   });
 }
 

@@ -60,7 +60,9 @@ test('a list shows the real wait, promote says why it cannot end that, and cance
   await using queue = await queueWithWaitingJob('lists');
 
   expect((await run('queue', 'jobs', 'lists', '--state', 'delayed')).out).toContain('the signal approved');
-  expect((await run('queue', 'promote', 'lists', 'order-7')).err).toContain('still waits for the signal approved');
+  expect((await run('queue', 'promote', 'lists', 'order-7')).err).toContain(
+    'still waits for the signal approved; promote ends only a delay or a backoff',
+  );
   expect((await run('queue', 'promote', 'lists', '--state', 'delayed', '--execute')).out).toContain('promoted 0 jobs');
   expect((await run('queue', 'cancel', 'lists', 'order-7', '--clean-up')).code).toBe(0);
 
