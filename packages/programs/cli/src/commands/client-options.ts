@@ -22,7 +22,10 @@ const defaultServer = '127.0.0.1:9093';
 
 /** Adds a command that has the flags of every client command. */
 export function clientCommand(parent: Command, usage: string, options?: CommandOptions): Command {
-  const command = parent.command(usage, options);
+  return withClientFlags(parent.command(usage, options));
+}
+
+export function withClientFlags(command: Command): Command {
   return withSecurityFlags(command)
     .addOption(
       new Option('--bootstrap-server <host:port>', 'gRPC address of a node, or a comma-separated list')

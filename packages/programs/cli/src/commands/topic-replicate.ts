@@ -2,7 +2,7 @@
 import type { Admin, TopicDescription } from '@ottla/admin';
 import { topicsText } from '@ottla/base';
 import type { Command } from 'commander';
-import { advise, clientCommand, printOutcome, withAdmin } from './client-options.ts';
+import { advise, printOutcome, withAdmin, withClientFlags } from './client-options.ts';
 import { forEachName } from './each-name.ts';
 import { addThrottle, type MoveFlags, withProgress } from './moves.ts';
 
@@ -19,13 +19,14 @@ interface ShortTopic extends TopicDescription {
 type Category = 'due' | 'chosen' | 'default' | 'internal' | 'two';
 
 export function addReplicate(topic: Command): void {
-  const command = clientCommand(topic, 'replicate')
+  const command = topic
+    .command('replicate')
     .description('give three replicas to all older topics and queues that have only one, and wait for the copies')
     .option(
       '--all',
       'include every topic with fewer than three replicas, even if it is internal or you chose its factor',
     );
-  addThrottle(command).action(replicate);
+  addThrottle(withClientFlags(command)).action(replicate);
 }
 
 async function replicate(flags: MoveFlags & { readonly all?: boolean }): Promise<void> {
