@@ -17,6 +17,10 @@ const echo = methodOf('Echo');
 const unread = methodOf('Unread');
 const ignore = (): void => undefined;
 const ignoring = { message: ignore, drained: ignore, ended: ignore, failed: ignore };
+const grantAtOnce = (_bytes: number, granted: () => void): (() => void) => {
+  granted();
+  return ignore;
+};
 const mebibyte = new Uint8Array(2 ** 20);
 const address = { host: '127.0.0.1', messageBytesMax: 2 ** 22 };
 
@@ -40,7 +44,7 @@ beforeEach(async () => {
       streamsPerConnectionMax: 100,
       connectionsMax: 100,
       healthAndReflection: false,
-      uploadMemory: { windowBytesMax: Infinity, reserve: () => expect.unreachable() },
+      uploadMemory: { windowBytesMax: Infinity, reserve: grantAtOnce },
     },
     [
       serve(echo, (stream, { peer }) => {
