@@ -21,7 +21,6 @@ export * from './errors/from-server.ts';
 export * from './errors/key-errors.ts';
 export * from './errors/missing-codec.ts';
 export * from './errors/offset-reset-error.ts';
-export * from './errors/session-lost-error.ts';
 export * from './errors/stalled-moves.ts';
 export * from './errors/transaction-errors.ts';
 export * from './faults.ts';

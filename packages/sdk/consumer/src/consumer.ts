@@ -14,7 +14,6 @@ import {
   waitArgument,
 } from '@ottla/client-core';
 import { type ConsumerParts, closeParts, consumerParts } from './consumer-parts.ts';
-import { unreachableOf } from './fetching/unreachable.ts';
 import type { ConsumerGroup, GroupMetadata } from './groups/consumer-group.ts';
 import type { CommittedOffset } from './groups/coordinator-calls.ts';
 import { type RebalanceListener, subscriptionOf } from './groups/subscription.ts';
@@ -387,10 +386,11 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
    */
   unreachable(): UnreachablePartition[] {
     const nowMs = this.#parts.connection.platform.clock.monotonicMs();
-    return unreachableOf(
-      this.#parts.assignment.assigned.map(({ state }) => state),
-      nowMs,
-    );
+    return this.#parts.assignment.assigned.flatMap(({ state }) => {
+      const { topic, partition, fault = state.loadFault } = state;
+      if (fault === undefined) return [];
+      return { topic, partition, nodeIds: fault.nodeIds, forMs: nowMs - fault.sinceMs, reason: fault.reason };
+    });
   }
 
   /** Makes the pending `poll`, or else the next one, reject with a `WakeupError`. */
@@ -430,10 +430,8 @@ export class Consumer<Key = Uint8Array | null, Value = Uint8Array | null> {
 
   /** Changes all partitions, or none if one is not assigned. */
   #change(partitions: readonly TopicPartition[], change: (owner: Ownership) => unknown): void {
-    for (const owner of partitionsArgument('partitions', partitions).map((topicPartition) =>
-      this.#owner(topicPartition),
-    ))
-      change(owner);
+    const owners = partitionsArgument('partitions', partitions).map((topicPartition) => this.#owner(topicPartition));
+    for (const owner of owners) change(owner);
     this.#parts.changed();
   }
 

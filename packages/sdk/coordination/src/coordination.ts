@@ -14,6 +14,7 @@ import {
   type Duration,
   detach,
   durationOption,
+  hasError,
   integerOption,
   listArgument,
   onFault,
@@ -26,7 +27,6 @@ import {
 } from '@ottla/client-core';
 import { clusterService, coordinationService } from '@ottla/rpc';
 import { Caller } from './calls/caller.ts';
-import { isInvalid } from './calls/invalid.ts';
 import { abortController } from './calls/many-listeners.ts';
 import { Servers } from './calls/servers.ts';
 import { type Key, keyOf, type Value } from './keys/key.ts';
@@ -213,7 +213,7 @@ export class Coordination {
           if (page.next === undefined) return count;
         } catch (error) {
           // The response includes the deleted values. If they exceed one message, nothing was deleted, so retry with half as many keys.
-          if (!isInvalid(error) || operations.length === 1) throw error;
+          if (!hasError(error, 'INVALID_REQUEST') || operations.length === 1) throw error;
           limit = Math.ceil(operations.length / 2);
         }
       }

@@ -30,7 +30,7 @@ export interface AdmissionParts {
 export class Admission {
   readonly #parts: AdmissionParts;
   readonly #waiting = new Map<string, Waiting[]>();
-  #ready: (() => void)[] = [];
+  #emptied: PromiseWithResolvers<void> | undefined;
 
   constructor(parts: AdmissionParts) {
     this.#parts = parts;
@@ -66,10 +66,7 @@ export class Admission {
 
   /** Resolves when no record is waiting. */
   whenEmpty(): Promise<void> {
-    if (this.isEmpty) return Promise.resolve();
-    return new Promise((resolve) => {
-      this.#ready.push(resolve);
-    });
+    return this.isEmpty ? Promise.resolve() : (this.#emptied ??= Promise.withResolvers()).promise;
   }
 
   /** Something has changed: adds the records that can be added. */
@@ -117,9 +114,8 @@ export class Admission {
 
   #notify(): void {
     if (!this.isEmpty) return;
-    const ready = this.#ready;
-    this.#ready = [];
-    for (const resolve of ready) resolve();
+    this.#emptied?.resolve();
+    this.#emptied = undefined;
   }
 }
 

@@ -1,4 +1,6 @@
 /** A bounded cache whose entries are loaded once, and read without a promise. */
+
+import { setNewest } from '@ottla/base';
 import { cachedSchemasMax } from './limits.ts';
 
 export class Loaded<Key, Value> {
@@ -13,11 +15,7 @@ export class Loaded<Key, Value> {
   load(key: Key, load: () => Promise<Value>): Promise<void> {
     return this.#loading.getOrInsertComputed(key, () =>
       load()
-        .then((value) => {
-          const [oldest] = this.#values.keys();
-          if (this.#values.size >= cachedSchemasMax && oldest !== undefined) this.#values.delete(oldest);
-          this.#values.set(key, value);
-        })
+        .then((value) => setNewest(this.#values, key, value, cachedSchemasMax))
         .finally(() => this.#loading.delete(key)),
     );
   }

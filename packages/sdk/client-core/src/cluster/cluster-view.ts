@@ -34,19 +34,12 @@ export interface TopicProblem {
 
 export interface ClusterView {
   readonly clusterId: string;
-  readonly controllerId: number;
   readonly nodes: ReadonlyMap<number, ServerAddress>;
   readonly topics: ReadonlyMap<string, TopicView>;
   readonly problems: ReadonlyMap<string, TopicProblem>;
 }
 
-export const emptyView: ClusterView = {
-  clusterId: '',
-  controllerId: -1,
-  nodes: new Map(),
-  topics: new Map(),
-  problems: new Map(),
-};
+export const emptyView: ClusterView = { clusterId: '', nodes: new Map(), topics: new Map(), problems: new Map() };
 
 /**
  * The view after a metadata response. Topics that the response does not contain stay unchanged. A node that listens on
@@ -66,7 +59,7 @@ export function withMetadata(view: ClusterView, response: GetMetadataResponse, f
   const nodes = new Map(
     response.nodes.map(({ id, host, port }) => [id, { host: host === '' ? foundAt : host, port, nodeId: id }]),
   );
-  return { clusterId: response.clusterId, controllerId: response.controllerId, nodes, topics, problems };
+  return { clusterId: response.clusterId, nodes, topics, problems };
 }
 
 /** The view without some topics. */

@@ -43,8 +43,7 @@ export interface ChannelsOptions {
 export class Channels {
   readonly cluster: ClusterCheck;
   readonly #rpc: Pick<SharedResources, 'channel'>;
-  readonly #silenceMsMax: number | undefined;
-  readonly #watchPath: string | undefined;
+  readonly #options: ChannelsOptions;
   readonly #timers: Timers;
   readonly #firstContact: FirstContact;
   readonly #byAddress = new Map<string, PartChannel>();
@@ -53,14 +52,14 @@ export class Channels {
     rpc: Pick<SharedResources, 'channel'>,
     settings: ClientSettings,
     platform: ClientPlatform,
-    { silenceMsMax, watchPath, usesOnlyReachableSite = false }: ChannelsOptions = {},
+    options: ChannelsOptions = {},
   ) {
+    const { usesOnlyReachableSite = false } = options;
     this.cluster = new ClusterCheck({ settings, platform, channels: this, usesOnlyReachableSite });
     this.#firstContact = new FirstContact(platform);
     this.#timers = platform.timers;
     this.#rpc = rpc;
-    this.#silenceMsMax = silenceMsMax;
-    this.#watchPath = watchPath;
+    this.#options = options;
   }
 
   /** The channel to an address. It connects at its first use. If the address has a node id, calls fail at any other node. */
@@ -98,18 +97,12 @@ export class Channels {
 
   /** The channel without the interceptors. */
   unchecked({ host, port }: ServerAddress): RpcChannel {
-    const key = addressText({ host, port });
-    const known = this.#byAddress.get(key);
-    if (known !== undefined) return known;
-    const newChannel = (): PartChannel =>
-      this.#rpc.channel({
-        ...{ host, port },
-        messageBytesMax,
-        ...(this.#silenceMsMax === undefined ? {} : { silenceMsMax: this.#silenceMsMax }),
-      });
-    const channel = this.#watchPath === undefined ? newChannel() : withWatchChannels(this.#watchPath, newChannel);
-    this.#byAddress.set(key, channel);
-    return channel;
+    return this.#byAddress.getOrInsertComputed(addressText({ host, port }), () => {
+      const { silenceMsMax, watchPath } = this.#options;
+      const options = { host, port, messageBytesMax, ...(silenceMsMax !== undefined && { silenceMsMax }) };
+      const newChannel = (): PartChannel => this.#rpc.channel(options);
+      return watchPath === undefined ? newChannel() : withWatchChannels(watchPath, newChannel);
+    });
   }
 
   /**

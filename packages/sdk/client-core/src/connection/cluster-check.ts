@@ -316,16 +316,12 @@ const identities = new WeakMap<object, Map<string, SharedIdentity>>();
 
 function shareIdentity(owner: object, bootstrapServers: readonly ServerAddress[]): SharedIdentity {
   const key = bootstrapServers.map(addressText).join();
-  const ofOwner = identities.get(owner) ?? new Map<string, SharedIdentity>();
-  const identity: SharedIdentity = ofOwner.get(key) ?? {
-    value: undefined,
-    users: 0,
-    release: () => {
-      identity.users -= 1;
-      if (identity.users === 0) ofOwner.delete(key);
-    },
+  const ofOwner = identities.getOrInsert(owner, new Map());
+  const release = (): void => {
+    identity.users -= 1;
+    if (identity.users === 0) ofOwner.delete(key);
   };
-  identities.set(owner, ofOwner.set(key, identity));
+  const identity: SharedIdentity = ofOwner.getOrInsert(key, { value: undefined, users: 0, release });
   identity.users += 1;
   return identity;
 }

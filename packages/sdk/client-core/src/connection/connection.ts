@@ -7,7 +7,7 @@
  */
 import { doubledMs, RpcError, type RpcMethod, wait } from '@ottla/base';
 import { asRpcError, clusterService, type GetMetadataRequest, type GetMetadataResponse } from '@ottla/rpc';
-import { type ServerAddress } from '../arguments/address.ts';
+import type { ServerAddress } from '../arguments/address.ts';
 import { classifyFailure } from '../errors/call-failure.ts';
 import { markOutcomeUnknown } from '../errors/client-error.ts';
 import { ClosedError } from '../errors/errors.ts';
@@ -17,7 +17,7 @@ import { ClientLogin } from '../login/client-login.ts';
 import { withLogin } from '../login/logged-in-channel.ts';
 import type { ClientSettings } from '../options/options.ts';
 import { withTls } from '../options/tls-options.ts';
-import { type ClosablePart, type PartKind, type SharedResources, type ViewOwner } from '../parts/shared-resources.ts';
+import type { ClosablePart, PartKind, SharedResources, ViewOwner } from '../parts/shared-resources.ts';
 import type { ClientPlatform } from '../platform.ts';
 import { retryPauseMs } from '../retry/retry-plan.ts';
 import { Channels, type ChannelsOptions, WrongNodeError } from './channels.ts';
@@ -38,7 +38,8 @@ export class Connection {
   readonly platform: ClientPlatform;
   readonly settings: ClientSettings;
   readonly channels: Channels;
-  readonly #callMetadata: ReadonlyMap<string, string>;
+  /** The gRPC metadata of each call and stream. */
+  readonly callMetadata: ReadonlyMap<string, string>;
   readonly #login: ClientLogin | undefined;
   #learnedNodes: readonly ServerAddress[] = [];
   /** The first server is random, so that clients with the same list do not all use the same one. */
@@ -65,7 +66,7 @@ export class Connection {
     const rpc = shared ?? withLogin(withTls(platform.rpc, settings.tls), this.#login);
     this.channels = new Channels(rpc, settings, platform, options);
     this.#serverIndex = platform.randomness.uint32() % settings.bootstrapServers.length;
-    this.#callMetadata = new Map([['ottla-client-id', settings.clientId]]);
+    this.callMetadata = new Map([['ottla-client-id', settings.clientId]]);
   }
 
   get isClosed(): boolean {
@@ -197,7 +198,7 @@ export class Connection {
           throw mayHaveTakenEffect ? markOutcomeUnknown(failure) : failure;
         }
       }
-      await this.#pauseAfter(attempt);
+      await wait(this.platform.timers, retryPauseMs(this, attempt));
       attempt += 1;
       refusals = 0;
     }
@@ -233,10 +234,6 @@ export class Connection {
     return [...learned, ...this.settings.bootstrapServers];
   }
 
-  #pauseAfter(attempts: number): Promise<void> {
-    return wait(this.platform.timers, retryPauseMs(this, attempts));
-  }
-
   /** Requests that were sent may still get their responses for `graceMs`. Nothing is sent any more. */
   close(graceMs = 0): void {
     this.#closed = true;
@@ -255,7 +252,7 @@ export class Connection {
   ): Promise<Response> {
     if (this.#closed) return Promise.reject(new RpcError('cancelled', 'the client is closed'));
     return this.#openCalls.run(this.#longPollPaths.includes(method.path), (signal) =>
-      this.channels.to(server).unary(method, request, { deadlineMs: timeoutMs, metadata: this.#callMetadata, signal }),
+      this.channels.to(server).unary(method, request, { deadlineMs: timeoutMs, metadata: this.callMetadata, signal }),
     );
   }
 }

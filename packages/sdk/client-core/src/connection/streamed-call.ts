@@ -77,7 +77,7 @@ class Incoming<Request, Response> {
         ended: () => fail(new RpcError('unavailable', 'the server ended its response before the last part')),
         failed: fail,
       },
-      { metadata: new Map([['ottla-client-id', connection.settings.clientId]]) },
+      { metadata: connection.callMetadata },
     );
     this.#stream.write(request);
     this.#stream.end();

@@ -159,3 +159,15 @@ export class InvalidStateError extends OttlaClientError<'invalidState'> {
     super('invalidState', message, details);
   }
 }
+
+/**
+ * The session has ended, or may have. Treat its keys, leaderships and locks as lost. Open another session and start
+ * again.
+ */
+export class SessionLostError extends OttlaClientError<'sessionLost'> {
+  static override readonly ottlaName: string = 'SessionLostError';
+
+  constructor(message: string, details?: { readonly cause?: unknown }) {
+    super('sessionLost', message, { retriable: true, ...details });
+  }
+}

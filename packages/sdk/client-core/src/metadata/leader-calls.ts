@@ -77,20 +77,20 @@ export class LeaderCalls {
     detach(this.#connection.platform.timers, run.attempt(open, 1));
     return promises;
   }
+}
 
-  /** Asks one leader once. Never rejects. */
-  async once<Question extends AboutPartition, Result>(
-    leader: ServerAddress,
-    questions: readonly Question[],
-    { about, ask }: Pick<LeaderCallOptions<Question, Result>, 'about' | 'ask'>,
-  ): Promise<readonly LeaderResult<Result>[]> {
-    try {
-      const results = await ask(leader, questions);
-      return questions.map((_, index) => results[index] ?? { ok: false, error: incomplete(about) });
-    } catch (thrown) {
-      const error = asClientError(thrown, about);
-      return questions.map(() => ({ ok: false, error }));
-    }
+/** Asks one leader once. Never rejects. */
+export async function askLeaderOnce<Question extends AboutPartition, Result>(
+  leader: ServerAddress,
+  questions: readonly Question[],
+  { about, ask }: Pick<LeaderCallOptions<Question, Result>, 'about' | 'ask'>,
+): Promise<readonly LeaderResult<Result>[]> {
+  try {
+    const results = await ask(leader, questions);
+    return questions.map((_, index) => results[index] ?? { ok: false, error: incomplete(about) });
+  } catch (thrown) {
+    const error = asClientError(thrown, about);
+    return questions.map(() => ({ ok: false, error }));
   }
 }
 
@@ -98,14 +98,12 @@ export class LeaderCalls {
 class Run<Question extends AboutPartition, Result> {
   readonly #connection: Connection;
   readonly #metadata: MetadataView;
-  readonly #calls: LeaderCalls;
   readonly #options: LeaderCallOptions<Question, Result>;
   readonly #endsAtMs: number;
 
   constructor(connection: Connection, metadata: MetadataView, options: LeaderCallOptions<Question, Result>) {
     this.#connection = connection;
     this.#metadata = metadata;
-    this.#calls = new LeaderCalls(connection, metadata);
     this.#options = options;
     this.#endsAtMs = connection.platform.clock.monotonicMs() + options.timeoutMs;
   }
@@ -131,15 +129,10 @@ class Run<Question extends AboutPartition, Result> {
   }
 
   async #ask(leader: ServerAddress, open: readonly Open<Question, Result>[], attempts: number): Promise<void> {
-    if (this.#connection.isClosed) {
-      this.#failed(
-        open.map((one) => ({ ...one, error: closedError() })),
-        attempts,
-      );
-      return;
-    }
     const questions = open.map(({ question }) => question);
-    const results = await this.#calls.once(leader, questions, this.#options);
+    const results = this.#connection.isClosed
+      ? questions.map(() => ({ ok: false, error: closedError() }) as const)
+      : await askLeaderOnce(leader, questions, this.#options);
     const failed: Failed<Question, Result>[] = [];
     for (const [index, one] of open.entries()) {
       const outcome = results[index];
@@ -155,7 +148,7 @@ class Run<Question extends AboutPartition, Result> {
   /** Rejects the questions that failed permanently or timed out, and repeats the others after a pause. */
   #failed(failed: readonly Failed<Question, Result>[], attempts: number): void {
     const { platform, settings } = this.#connection;
-    const { mayRepeat = isRetriable, about, timeoutMs } = this.#options;
+    const { mayRepeat = (error: OttlaClientError) => error.retriable, about, timeoutMs } = this.#options;
     const { aboutOne = ({ topic, partition }) => `${about} of ${topic}-${partition}` } = this.#options;
     const pauseMs = retryPauseMs({ platform, settings }, attempts);
     const isLate = platform.clock.monotonicMs() + pauseMs > this.#endsAtMs;
@@ -182,10 +175,6 @@ class Run<Question extends AboutPartition, Result> {
       ? leaderlessError(view, topic, partition)
       : asClientError(failure, this.#options.about);
   }
-}
-
-function isRetriable({ retriable }: OttlaClientError): boolean {
-  return retriable;
 }
 
 function closedError(): ClosedError {

@@ -51,7 +51,6 @@ export function applyResponse(
         truncation: handleDivergence(state, result.divergingEpoch, context.settings.autoOffsetReset),
       };
     }
-    state.highWatermark = result.highWatermark;
     state.readableEndOffset = context.settings.readCommitted ? result.lastStableOffset : result.highWatermark;
     state.reader.push(result.batches, result.abortedTransactions);
     return noEffect;

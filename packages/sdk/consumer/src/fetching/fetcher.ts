@@ -2,7 +2,7 @@
  * Fetches records in advance. It keeps fetches waiting at the leaders of the assigned partitions while there is room in
  * the buffer, and looks up missing positions. It never blocks the application; `arrived` reports changes.
  */
-import { type Timer } from '@ottla/base';
+import { chanceOf, type Timer } from '@ottla/base';
 import {
   type Connection,
   detach,
@@ -29,8 +29,7 @@ import {
 } from '@ottla/rpc';
 import { fetchesPerNodeMax, fetchGraceMs } from '../limits.ts';
 import type { ConsumerSettings } from '../options.ts';
-import type { MissedOffsets } from '../record.ts';
-import { partitionKey } from '../record.ts';
+import { type MissedOffsets, partitionKey } from '../record.ts';
 import { applyNewTopic, applyResponse } from './apply-response.ts';
 import { FetchPlan, type NodePlan } from './fetch-plan.ts';
 import type { OffsetFinder, OffsetQuestion } from './offset-finder.ts';
@@ -269,16 +268,11 @@ export class Fetcher {
 
   #streamTo(address: ServerAddress): FetchStream {
     const key = `${address.nodeId}@${address.host}:${address.port}`;
-    const known = this.#streams.get(key);
-    if (known !== undefined) return known;
     const { channels, platform, settings } = this.#parts.connection;
-    const stream: FetchStream = new RequestStream(channels.streams(address, logService.fetch), {
-      timers: platform.timers,
-      clientId: settings.clientId,
-      drained: () => this.wake(),
+    return this.#streams.getOrInsertComputed(key, () => {
+      const options = { timers: platform.timers, clientId: settings.clientId, drained: () => this.wake() };
+      return new RequestStream(channels.streams(address, logService.fetch), options);
     });
-    this.#streams.set(key, stream);
-    return stream;
   }
 
   #responded(requested: readonly Requested[], response: FetchResponse, from: ServerAddress): void {
@@ -334,7 +328,7 @@ export class Fetcher {
   }
 
   #failureContext(): FailureMoment {
-    const chance = this.#parts.connection.platform.randomness.uint32() / 2 ** 32;
+    const chance = chanceOf(this.#parts.connection.platform.randomness);
     const { view } = this.#parts.metadata;
     const responsible: FailureMoment['nodesOf'] = ({ topic, partition }) => nodesOf(view, topic, partition);
     return { nodesOf: responsible, nowMs: this.#nowMs(), chance, settings: this.#settings };

@@ -2,6 +2,7 @@
  * Asks the leaders for offsets, and retries while that can help. A slow leader does not delay the requests to others.
  */
 import {
+  askLeaderOnce,
   type Connection,
   errorOfItem,
   integerArgument,
@@ -66,7 +67,7 @@ export class OffsetFinder {
     leader: ServerAddress,
     questions: readonly OffsetQuestion[],
   ): Promise<readonly LeaderResult<ListOffsetsPartitionResult>[]> {
-    return this.#calls.once(leader, questions, { about, ask: (at, requested) => this.#ask(at, requested) });
+    return askLeaderOnce(leader, questions, { about, ask: (at, requested) => this.#ask(at, requested) });
   }
 
   async #ask(

@@ -70,7 +70,6 @@ export class PartitionState {
   loadedCount = 0;
   /** The last load has failed. */
   loadFault: (PartitionFault & { readonly attempts: number }) | undefined;
-  highWatermark = -1;
   /** The offset behind the last record that this consumer may read, by the last response; -1 before it. */
   readableEndOffset = -1;
   /** The follower from which the leader lets this consumer read, until this time on the monotonic clock. */
@@ -102,14 +101,9 @@ export class PartitionState {
 
   /** Sets the position, in the topic with this id and behind a record of this leader epoch, if they are known. */
   setPosition(offset: number, topicId?: string, leaderEpoch?: number): void {
-    this.request = undefined;
-    this.unreadableEndOffset = undefined;
+    this.#forgetPosition();
     this.topicId = topicId;
-    this.isTopicGone = false;
     this.startAt = undefined;
-    this.problem = undefined;
-    this.loading = undefined;
-    this.loadFault = undefined;
     this.reader.seek(offset, leaderEpoch);
   }
 
@@ -131,16 +125,21 @@ export class PartitionState {
 
   /** Discards the position. */
   lose(startAt: StartAt, meanwhile?: ReadPosition): void {
+    this.#forgetPosition();
     this.#positionDuringLookUp = meanwhile;
-    this.request = undefined;
-    this.unreadableEndOffset = undefined;
     this.startAt = startAt;
     this.missedFrom = undefined;
     this.topicId = undefined;
+    this.reader.seek(0);
+  }
+
+  /** Drops the request, the load and the errors that belong to the present position. */
+  #forgetPosition(): void {
+    this.request = undefined;
+    this.unreadableEndOffset = undefined;
     this.isTopicGone = false;
     this.problem = undefined;
     this.loading = undefined;
     this.loadFault = undefined;
-    this.reader.seek(0);
   }
 }

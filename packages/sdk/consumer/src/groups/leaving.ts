@@ -39,7 +39,7 @@ export class Leaving {
       this.#finish();
       return;
     }
-    const { channels, settings } = this.#connection;
+    const { channels, callMetadata } = this.#connection;
     const { address } = this.#coordinator;
     const failed = (): void => {
       if (this.#stream !== stream) return;
@@ -59,7 +59,7 @@ export class Leaving {
         ended: failed,
         failed,
       },
-      { metadata: new Map([['ottla-client-id', settings.clientId]]) },
+      { metadata: callMetadata },
     );
     this.#stream = stream;
     stream.write(this.#request);

@@ -137,7 +137,7 @@ export class MemberStream {
 
   #open(address: ServerAddress): RpcStream<JoinRequest> {
     this.#streamAddress = addressText(address);
-    const { channels, settings } = this.#connection;
+    const { channels, callMetadata } = this.#connection;
     const over = (reason: string): void => {
       if (this.#stream !== stream) return;
       this.#coordinator.lost();
@@ -160,7 +160,7 @@ export class MemberStream {
           else if (this.#stream === stream) this.#failed({ code, message });
         },
       },
-      { metadata: new Map([['ottla-client-id', settings.clientId]]) },
+      { metadata: callMetadata },
     );
     return stream;
   }

@@ -38,7 +38,8 @@ export class Membership {
   /** Why the coordinator does not accept this member. */
   #refusal: OttlaClientError | undefined;
   #leaving: Promise<void> = Promise.resolve();
-  #leaveWaiters: (() => void)[] = [];
+  /** Set while a call of `leave` waits for the release of the partitions. */
+  #released: PromiseWithResolvers<void> | undefined;
 
   constructor(parts: MembershipParts, settings: GroupSettings) {
     this.#parts = parts;
@@ -126,11 +127,7 @@ export class Membership {
   async leave(): Promise<void> {
     this.#watch.stop();
     this.#step({ kind: 'leave' });
-    if (!this.#core.isOutside) {
-      await new Promise<void>((resolve) => {
-        this.#leaveWaiters.push(resolve);
-      });
-    }
+    if (!this.#core.isOutside) await (this.#released ??= Promise.withResolvers()).promise;
     await this.#leaving;
   }
 
@@ -174,9 +171,8 @@ export class Membership {
   }
 
   #resolveLeaving(): void {
-    const waiting = this.#leaveWaiters;
-    this.#leaveWaiters = [];
-    for (const resolve of waiting) resolve();
+    this.#released?.resolve();
+    this.#released = undefined;
   }
 
   #perform(effect: MemberEffect): void {

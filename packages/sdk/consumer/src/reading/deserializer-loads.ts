@@ -1,6 +1,6 @@
 /** Makes a partition wait while a deserializer loads something for its next record, such as a schema. */
 import type { Timer } from '@ottla/base';
-import { backoff, type ClientPlatform, type ClientSettings, detach, errorOfLoad } from '@ottla/client-core';
+import { type ClientPlatform, type ClientSettings, detach, errorOfLoad, retryPauseMs } from '@ottla/client-core';
 import type { PartitionState } from '../fetching/partition-state.ts';
 
 export class DeserializerLoads {
@@ -47,7 +47,7 @@ export class DeserializerLoads {
   }
 
   #failed(state: PartitionState, thrown: unknown, resume: () => void): void {
-    const { clock, timers, randomness, logger } = this.#platform;
+    const { clock, timers, logger } = this.#platform;
     const { topic, partition, loadFault } = state;
     const error = errorOfLoad(thrown, topic);
     const attempts = (loadFault?.attempts ?? 0) + 1;
@@ -57,14 +57,10 @@ export class DeserializerLoads {
       state.problem ??= error;
       this.#changed();
     } else if (attempts === 1) logger.warn('consumer.deserializer.waiting', { topic, partition, error: error.message });
-    const { retryBackoffMs: backoffMs, retryBackoffMaxMs: backoffMsMax } = this.#settings;
-    const pause = timers.after(
-      backoff({ attempts, backoffMs, backoffMsMax, chance: randomness.uint32() / 2 ** 32 }),
-      () => {
-        this.#pauses.delete(pause);
-        resume();
-      },
-    );
+    const pause = timers.after(retryPauseMs({ settings: this.#settings, platform: this.#platform }, attempts), () => {
+      this.#pauses.delete(pause);
+      resume();
+    });
     this.#pauses.add(pause);
   }
 }

@@ -40,7 +40,7 @@ describe('a fetch response', () => {
     const state = stateAt(0);
     expect(applyResponse(state, result(0, batch(0, ['a'])), known('none'))).toEqual({ refreshMetadata: false });
     expect(state.reader.endOffset).toBe(1);
-    expect(state.highWatermark).toBe(10);
+    expect(state.readableEndOffset).toBe(10);
   });
 
   it.each([ErrorCode.NOT_LEADER_OR_FOLLOWER, ErrorCode.FENCED_LEADER_EPOCH, ErrorCode.LEADER_NOT_AVAILABLE])(

@@ -27,7 +27,7 @@ export class NodeStream {
 
   /** `over` is called when the node is gone or shutting down. */
   constructor(connection: Connection, server: ServerAddress, over: (stream: NodeStream) => void) {
-    const { platform, settings, channels } = connection;
+    const { platform, settings, channels, callMetadata } = connection;
     this.server = server;
     const channel = channels.to(server);
     this.#stream = new RequestStream(packedCalls(channel, platform.timers), {
@@ -39,9 +39,8 @@ export class NodeStream {
       over: () => over(this),
     });
     const deadlineMs = Math.min(probeMsMax, settings.requestTimeoutMs);
-    const metadata = new Map([['ottla-client-id', settings.clientId]]);
     this.probed = channel
-      .unary(clusterService.describeCluster, {}, { deadlineMs, metadata })
+      .unary(clusterService.describeCluster, {}, { deadlineMs, metadata: callMetadata })
       .catch((thrown: unknown) => (thrown instanceof RpcError ? thrown : new RpcError('internal', String(thrown))));
   }
 

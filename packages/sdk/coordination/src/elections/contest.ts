@@ -9,14 +9,7 @@
  */
 
 import type { Timer } from '@ottla/base';
-import {
-  asClientError,
-  ClosedError,
-  detach,
-  type OttlaClientError,
-  RequestFailedError,
-  TimedOutError,
-} from '@ottla/client-core';
+import { asClientError, ClosedError, detach, hasError, type OttlaClientError, TimedOutError } from '@ottla/client-core';
 import type { Candidacy } from '@ottla/rpc';
 import type { Caller } from '../calls/caller.ts';
 import { isGone, type SessionLife } from '../sessions/session-life.ts';
@@ -82,7 +75,7 @@ export class Contest {
       return new Hold(this.#options, { token, life, giveUp: () => this.#resign() });
     } catch (thrown) {
       this.#cleanUpAfterFailure(thrown);
-      throw isTaken(thrown) ? this.#notFree('just now', thrown) : thrown;
+      throw hasError(thrown, 'DUPLICATE_RESOURCE') ? this.#notFree('just now', thrown) : thrown;
     } finally {
       timer?.cancel();
       stop.release();
@@ -190,8 +183,4 @@ export function titleOf({ name, lock }: Pick<ContestOptions, 'name' | 'lock'>): 
 /** Whether the cluster refused the request without an effect. */
 function isRefusal({ kafkaError, outcome }: OttlaClientError): boolean {
   return kafkaError !== undefined && outcome === 'definitelyFailed';
-}
-
-function isTaken(thrown: unknown): boolean {
-  return thrown instanceof RequestFailedError && thrown.kafkaError === 'DUPLICATE_RESOURCE';
 }

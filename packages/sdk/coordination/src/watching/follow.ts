@@ -161,12 +161,11 @@ class OneWatch {
   }
 
   open(server: ServerAddress, request: WatchRequest): void {
-    const { channels, settings, platform } = this.#connection;
-    const metadata = new Map([['ottla-client-id', settings.clientId]]);
+    const { channels, settings, platform, callMetadata } = this.#connection;
     this.#forgetSignals = this.#signals.map((signal) =>
       whenAborted(platform.timers, signal, () => this.#aborted(signal.reason)),
     );
-    const stream = channels.to(server).open(coordinationService.watch, this.#inbox, { metadata });
+    const stream = channels.to(server).open(coordinationService.watch, this.#inbox, { metadata: callMetadata });
     this.#stream = stream;
     this.#inbox.attach(stream);
     stream.write(request);

@@ -41,10 +41,6 @@ export class Accumulator {
     this.#platform = platform;
   }
 
-  get usedBytes(): number {
-    return this.#usedBytes;
-  }
-
   /** The total size of all batches so far, including the completed ones. */
   get appendedBytes(): number {
     return this.#usedBytes + this.#releasedBytes;

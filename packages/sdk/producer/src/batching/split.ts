@@ -17,13 +17,17 @@ export function splitBatch(
   const records = [...readRecords(whole.bytes ?? new Uint8Array(0), 0, { compression })];
   const middle = Math.ceil(records.length / 2);
   const orderSpan = whole.orderSpan / 2;
+  const { topic, partition, createdAtMs, order } = whole;
   return [0, middle].map((from) => {
     const builder = new RecordBatchBuilder({
       ...format,
       expectedBytes: Math.ceil(whole.builder.estimatedSizeBytes / 2),
     });
     for (const record of records.slice(from, from === 0 ? middle : undefined)) builder.tryAppend(record);
-    const half = new PendingBatch({ ...positionOf(whole), order: whole.order + (from === 0 ? 0 : orderSpan) }, builder);
+    const half = new PendingBatch(
+      { topic, partition, createdAtMs, order: order + (from === 0 ? 0 : orderSpan) },
+      builder,
+    );
     half.firstIndex = whole.firstIndex + from;
     half.orderSpan = orderSpan;
     half.closed = true;
@@ -50,12 +54,4 @@ function takeWaiters(waiters: BatchWaiter[], half: PendingBatch): void {
     own.push(across);
   }
   for (const waiter of own) half.waiters.push(waiter);
-}
-
-function positionOf({
-  topic,
-  partition,
-  createdAtMs,
-}: PendingBatch): Pick<PendingBatch, 'topic' | 'partition' | 'createdAtMs'> {
-  return { topic, partition, createdAtMs };
 }
