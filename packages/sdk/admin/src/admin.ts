@@ -17,6 +17,7 @@ import {
   closeTimeoutOf,
   type Duration,
   flagOption,
+  integerOption,
   LeaderCalls,
   listArgument,
   MetadataView,
@@ -26,7 +27,7 @@ import {
   warnOfUnknownOptions,
 } from '@ottla/client-core';
 import { Coordination } from '@ottla/coordination';
-import { jobsService } from '@ottla/rpc';
+import { jobsService, quorumService } from '@ottla/rpc';
 import { memberChangeFields, newTopicFields, offsetResetFields, quotaEntityFields } from './argument-fields.ts';
 import { alterConfigs, describeConfigs } from './configs.ts';
 import type { AdminContext } from './context.ts';
@@ -41,16 +42,7 @@ import { BalancerAdmin } from './moves/balancer-admin.ts';
 import { ReplicaMoves } from './moves/replica-moves.ts';
 import { examineNodes } from './nodes/examine-nodes.ts';
 import { NodeAdmin } from './nodes/node-admin.ts';
-import {
-  changeMembers,
-  describeCluster,
-  describeQuorum,
-  raiseFeatureLevels,
-  saveSnapshot,
-  takeSnapshot,
-  transferLeader,
-  unregisterBroker,
-} from './nodes/quorum.ts';
+import { changeMembers, describeCluster, describeQuorum, saveSnapshot } from './nodes/quorum.ts';
 import { type OffsetReset, type OffsetResetPlan, planOffsetReset } from './offset-reset.ts';
 import { QueueAdmin } from './queues/queue-admin.ts';
 import { ScheduleAdmin } from './queues/schedule-admin.ts';
@@ -419,12 +411,17 @@ export class Admin {
 
   /** Transfers the metadata leadership to a member. Resolves when that member is the leader. */
   transferLeader(id: number, options?: AbortOptions): Promise<void> {
-    return this.#guard.run('transferLeader', options, () => transferLeader(this.#context, id));
+    return this.#guard.run('transferLeader', options, async () => {
+      const request = { to: integerOption('id', id, 0) };
+      await this.#context.call(quorumService.transferLeader, request, `hand the leadership to node ${id}`);
+    });
   }
 
   /** Makes the node that receives the request write a snapshot of its metadata. */
   takeSnapshot(options?: AbortOptions): Promise<SnapshotTaken> {
-    return this.#guard.run('takeSnapshot', options, () => takeSnapshot(this.#context));
+    return this.#guard.run('takeSnapshot', options, () =>
+      this.#context.call(quorumService.takeSnapshot, {}, 'take a snapshot'),
+    );
   }
 
   /**
@@ -463,7 +460,10 @@ export class Admin {
 
   /** Unregisters a broker that will not return. */
   unregisterBroker(id: number, options?: AbortOptions): Promise<void> {
-    return this.#guard.run('unregisterBroker', options, () => unregisterBroker(this.#context, id));
+    return this.#guard.run('unregisterBroker', options, async () => {
+      const request = { id: integerOption('id', id, 0) };
+      await this.#context.call(quorumService.unregisterBroker, request, `unregister broker ${id}`);
+    });
   }
 
   /**
@@ -474,8 +474,14 @@ export class Admin {
   raiseFeatureLevels(
     options: { readonly validateOnly?: boolean } & AbortOptions = {},
   ): Promise<readonly FeatureLevel[]> {
-    return this.#guard.run({ method: 'raiseFeatureLevels', names: { validateOnly: true } }, options, (options) =>
-      raiseFeatureLevels(this.#context, options.validateOnly ?? false),
+    return this.#guard.run(
+      { method: 'raiseFeatureLevels', names: { validateOnly: true } },
+      options,
+      async (options) => {
+        const request = { validateOnly: options.validateOnly ?? false };
+        return (await this.#context.call(quorumService.raiseFeatureLevels, request, 'raise the feature levels'))
+          .features;
+      },
     );
   }
 

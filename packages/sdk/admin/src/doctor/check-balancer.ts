@@ -1,7 +1,7 @@
 /** The check of `ottla doctor` for the balancer: whether it replaces lost replicas, and what prevents that. Pure. */
 import { counted } from '@ottla/base';
 import type { BalancerStatus } from '../moves/balancer-admin.ts';
-import { type Finding, fine } from './finding.ts';
+import { type Finding, fine, warning } from './finding.ts';
 
 const check = 'balancer';
 
@@ -23,7 +23,7 @@ function offFinding({ modeChosen }: BalancerStatus): Finding {
   const found = 'off, because an earlier version has created the cluster: the replicas of a lost node are not replaced';
   const remedy =
     '"ottla cluster balancer status" shows what it would move; decide with "ottla cluster balancer mode balance", or repair, or off';
-  return { level: 'warning', check, node: undefined, found, remedy };
+  return warning(check, found, remedy);
 }
 
 function haltFinding({ state, summary, blockedRepairs }: BalancerStatus): Finding {

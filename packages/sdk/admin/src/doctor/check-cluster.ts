@@ -4,7 +4,7 @@ import { plainJoinCommand } from '@ottla/base';
 import type { BalancerStatus } from '../moves/balancer-admin.ts';
 import type { ClusterHealth, ExaminedNode } from '../types.ts';
 import { replacedBrokers, withRepairs } from './check-balancer.ts';
-import { type Finding, fine } from './finding.ts';
+import { type Finding, fine, warning } from './finding.ts';
 
 /** A member that is silent for longer counts as down. A shorter silence may be only a lost message. */
 const silentMsMax = 5_000;
@@ -69,7 +69,7 @@ function checkQuorum(
     };
   if (voters.length % 2 === 1) return fine(check, undefined, found);
   const remedy = `${voters.length} voters tolerate ${voters.length === 2 ? 'no failure' : `no more failures than ${voters.length - 1}`}: add a voter with "${plainJoinCommand}" on a new machine`;
-  return { level: 'warning', check, node: undefined, found, remedy };
+  return warning(check, found, remedy);
 }
 
 function checkBrokers(
@@ -140,7 +140,7 @@ function checkClocks(nodes: readonly ExaminedNode[]): Finding {
   if (wrong.length === 0) return fine(check, undefined, 'equal to the clock of this machine');
   const found = wrong.map(({ id, clockAheadMs }) => `node ${id} ${differenceText(clockAheadMs)}`).join(', ');
   const remedy = 'synchronise the clocks of this machine and of the nodes, for example with chrony';
-  return { level: 'warning', check, node: undefined, found: `${found} of this machine`, remedy };
+  return warning(check, `${found} of this machine`, remedy);
 }
 
 function differenceText(aheadMs: number): string {
@@ -159,16 +159,11 @@ function checkVersions(nodes: readonly ExaminedNode[]): Finding {
 
 /** Kafka clients reach only one of several nodes with the same address. */
 function checkSharedAddresses(nodes: readonly ExaminedNode[]): readonly Finding[] {
-  const byAddress = new Map<string, number[]>();
-  for (const { id, examination } of nodes) {
-    const address = examination?.kafkaAddress;
-    if (address !== undefined) byAddress.getOrInsert(address, []).push(id);
-  }
+  const byAddress = Map.groupBy(nodes, ({ examination }) => examination?.kafkaAddress);
   const remedy = 'give each node its own address in advertised.listeners';
-  return [...byAddress]
-    .filter(([, ids]) => ids.length > 1)
-    .map(([address, ids]): Finding => {
-      const found = `nodes ${ids.join(', ')} have the same address: ${address}`;
-      return { level: 'problem', check: 'Kafka addresses', node: undefined, found, remedy };
-    });
+  return [...byAddress].flatMap(([address, sharing]): Finding | [] => {
+    if (address === undefined || sharing.length < 2) return [];
+    const found = `nodes ${sharing.map(({ id }) => id).join(', ')} have the same address: ${address}`;
+    return { level: 'problem', check: 'Kafka addresses', node: undefined, found, remedy };
+  });
 }

@@ -1,7 +1,7 @@
 /** The failures and warnings of connectors, from the keys that Connect keeps below `/connect/GROUP/`. */
 import { counted } from '@ottla/base';
 import { type Coordination, jsonOf, type Key } from '@ottla/coordination';
-import { type Finding, fine } from './finding.ts';
+import { type Finding, fine, warning } from './finding.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -23,7 +23,7 @@ export async function checkConnectors(coordination: Pick<Coordination, 'list'>):
     if (config?.['state'] !== 'RUNNING' || Number(task) >= Number(config['taskCount'])) continue;
     const found = `${subject} has no worker; its worker has ended abruptly ${counted(Number(fields['crashes']) + 1, 'time')}`;
     const remedy = 'start a worker; if the last one ran out of memory, give it more, or lower --memory-budget';
-    findings.push({ level: 'warning', check, node: undefined, found, remedy });
+    findings.push(warning(check, found, remedy));
   }
   return findings.length > 0 || tasks === 0
     ? findings

@@ -1,7 +1,7 @@
 /** Voters that can fail together, and members that the other checks do not cover. Pure. */
 import { nodesText } from '@ottla/base';
 import type { BrokerHealth } from '../types.ts';
-import { type Finding, fine } from './finding.ts';
+import { type Finding, fine, warning } from './finding.ts';
 
 interface Member {
   readonly id: number;
@@ -35,12 +35,10 @@ function checkRacks(members: readonly Member[], brokers: readonly Broker[]): Fin
   return [...racks].flatMap((rack): Finding | [] => {
     const together = voters.filter((id) => brokers.some((broker) => broker.id === id && broker.rack === rack));
     if (2 * together.length <= voters.length) return [];
-    return {
-      level: 'warning',
-      check: 'racks of voters',
-      node: undefined,
-      found: `rack ${rack} has a majority of the voters, ${nodesText(together)}, so its loss stops all changes of the metadata`,
-      remedy: 'move a vote to a node on another rack: see "ottla manual roles"',
-    };
+    return warning(
+      'racks of voters',
+      `rack ${rack} has a majority of the voters, ${nodesText(together)}, so its loss stops all changes of the metadata`,
+      'move a vote to a node on another rack: see "ottla manual roles"',
+    );
   });
 }

@@ -8,7 +8,7 @@ import {
   takenIdsWarningPercent,
 } from '../limits.ts';
 import type { QueueDescription } from '../queues/queue-admin.ts';
-import { type Finding, fine } from './finding.ts';
+import { type Finding, fine, warning } from './finding.ts';
 
 const check = 'queues';
 
@@ -24,15 +24,7 @@ export function checkQueues(queues: readonly QueueDescription[]): readonly Findi
 export function checkLeftoverQueues(groups: readonly string[]): readonly Finding[] {
   if (groups.length < leftoverQueuesWarningCount) return [];
   const found = `${counted(groups.length, 'queue')} without a topic, such as ${groups[0]}, still count toward the limit of groups with configs`;
-  return [
-    {
-      level: 'warning',
-      check,
-      node: undefined,
-      found,
-      remedy: 'remove them with "ottla queue delete --leftovers --execute"',
-    },
-  ];
+  return [warning(check, found, 'remove them with "ottla queue delete --leftovers --execute"')];
 }
 
 function findingsOf(queue: QueueDescription): Finding[] {

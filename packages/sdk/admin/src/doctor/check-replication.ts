@@ -1,7 +1,7 @@
 /** Topics that one lost node would destroy, and settings that the cluster cannot fulfil. Pure. */
 import { counted, nodesText, plainJoinCommand, topicsText } from '@ottla/base';
 import type { BrokerHealth, OngoingReassignment, TopicDescription } from '../types.ts';
-import { type Finding, fine } from './finding.ts';
+import { type Finding, fine, warning } from './finding.ts';
 
 /** The effective configs of each broker that has responded, by its id. */
 export type BrokerConfigs = ReadonlyMap<number, ReadonlyMap<string, string>>;
@@ -89,7 +89,7 @@ function checkGrowth(growing: ReadonlyMap<string, number>, configs: BrokerConfig
     ? 'the balancer is paused, so run "ottla cluster balancer resume"'
     : '"ottla cluster moves" shows the copies, which need three hosts in service with enough disk space';
   const remedy = `until they are complete, one lost node can lose records; ${advice}`;
-  return [{ level: 'warning', check: 'replicas', node: undefined, found, remedy }];
+  return [warning('replicas', found, remedy)];
 }
 
 function checkSingleReplicas({ usable, unit }: Capacity, topics: readonly TopicDescription[]): readonly Finding[] {
@@ -101,25 +101,15 @@ function checkSingleReplicas({ usable, unit }: Capacity, topics: readonly TopicD
   if (usable < replicatingHostsMin) {
     const found = `${foundFor(single)}, with ${counted(usable, unit)}`;
     const remedy = `two nodes with one replica are less available than one node, because each has partitions that the other lacks; add a third with "${plainJoinCommand}" on a new machine`;
-    return [usable === 2 ? { level: 'warning', check, node: undefined, found, remedy } : fine(check, undefined, found)];
+    return [usable === 2 ? warning(check, found, remedy) : fine(check, undefined, found)];
   }
-  const warning = (some: readonly TopicDescription[], advice: string): Finding[] =>
-    some.length === 0
-      ? []
-      : [
-          {
-            level: 'warning',
-            check,
-            node: undefined,
-            found: foundFor(some),
-            remedy: `one lost node loses their records; ${advice}`,
-          },
-        ];
+  const warnOf = (some: readonly TopicDescription[], advice: string): Finding[] =>
+    some.length === 0 ? [] : [warning(check, foundFor(some), `one lost node loses their records; ${advice}`)];
   const isOlder = (topic: TopicDescription): boolean => !topic.internal && topic.replicationSource === undefined;
   const chosen = single.filter((topic) => !isOlder(topic));
   return [
-    ...warning(single.filter(isOlder), 'run "ottla topic replicate" once for all of them'),
-    ...warning(
+    ...warnOf(single.filter(isOlder), 'run "ottla topic replicate" once for all of them'),
+    ...warnOf(
       chosen,
       `for each topic run "ottla topic alter ${chosen.length === 1 ? chosen[0]?.name : 'TOPIC'} --replication-factor 3 --config min.insync.replicas=2"`,
     ),
@@ -140,7 +130,7 @@ function checkFactors(
         .map(({ value, where }) => {
           const found = `${where}, with ${counted(usable, unit)} for replicas: ${effect}`;
           const remedy = value === 0 ? `unset ${name}` : `add ${unit}s${uncordon}, or lower or unset ${name}`;
-          return finding('problem', found, remedy);
+          return { level: 'problem', check: 'settings', node: undefined, found, remedy } as const;
         }),
     );
 }
@@ -158,12 +148,12 @@ function checkMinInsync(
   const findings = values
     .filter(({ value }) => value > Math.max(1, usable))
     .map(({ where }) =>
-      finding('warning', `${where}, with ${counted(usable, unit)}: ${effect}`, `add ${unit}s, or lower ${name}`),
+      warning('settings', `${where}, with ${counted(usable, unit)}: ${effect}`, `add ${unit}s, or lower ${name}`),
     );
   if (short.length === 0) return findings;
   const found = `${name} is above the replicas of ${topicsText(short.map((topic) => topic.name))}: ${effect}`;
   const remedy = `run "ottla topic alter TOPIC" with a higher --replication-factor, or with a lower --config ${name}`;
-  return [...findings, finding('warning', found, remedy)];
+  return [...findings, warning('settings', found, remedy)];
 }
 
 /** Warns of replicated topics that inherit `min.insync.replicas=1`. Skips topics with their own value, and internal ones. */
@@ -176,7 +166,7 @@ function checkSingleCopies(topics: readonly TopicDescription[], configs: BrokerC
   if (weak.length === 0) return [];
   const found = `${name}=1 for ${topicsText(weak)}: while the other replicas are away, acks=all is acknowledged with one copy`;
   const remedy = `run "ottla topic alter ${weak.length === 1 ? weak.join() : 'TOPIC'} --config ${name}=2", or set 1 to accept that`;
-  return [finding('warning', found, remedy)];
+  return [warning('settings', found, remedy)];
 }
 
 /** A batch must fit into one request. */
@@ -189,8 +179,8 @@ function checkBatchSizes(topics: readonly TopicDescription[], configs: BrokerCon
     ...(large.length > 0 ? [`max.message.bytes of ${topicsText(large.map(({ name }) => name))}`] : []),
   ];
   return causes.map((cause) =>
-    finding(
-      'warning',
+    warning(
+      'settings',
       `${cause} is above ${request.where}: Kafka clients cannot send such batches`,
       'raise socket.request.max.bytes, or lower the limit for batches',
     ),
@@ -204,15 +194,15 @@ function checkLocalRetention(topics: readonly TopicDescription[], configs: Broke
     Number(values.get(`local.retention.${unit}`) ?? -2);
   const isTiered = (topic: TopicDescription): boolean =>
     topic.configs.get('remote.storage.enable')?.toLowerCase() === 'true';
-  const warning = (wrong: readonly TopicDescription[], found: string, remedy: string): Finding[] =>
-    wrong.length === 0 ? [] : [finding('warning', `${topicsText(wrong.map(({ name }) => name))}: ${found}`, remedy)];
+  const warnOf = (wrong: readonly TopicDescription[], found: string, remedy: string): Finding[] =>
+    wrong.length === 0 ? [] : [warning('settings', `${topicsText(wrong.map(({ name }) => name))}: ${found}`, remedy)];
   return [
-    ...warning(
+    ...warnOf(
       topics.filter((one) => !isTiered(one) && Math.max(own(one, 'ms'), own(one, 'bytes')) >= 0),
       'local.retention.* has no effect without tiering',
       'set remote.storage.enable=true, or unset local.retention.ms and local.retention.bytes',
     ),
-    ...warning(
+    ...warnOf(
       topics.filter(
         (one) =>
           isTiered(one) && own(one, 'bytes') > 0 && own(one, 'bytes') < effectiveOf(one, 'segment.bytes', fileSizes),
@@ -241,7 +231,7 @@ function checkKeyHistories(topics: readonly TopicDescription[], configs: BrokerC
   if (names.length === 0) return [];
   const found = `${topicsText(names)}: the default retention deletes the first records of each key's history`;
   const remedy = `run "ottla config set topic ${names.length === 1 ? names.join() : 'TOPIC'} retention.ms=-1 retention.bytes=-1", or set the limits that you intend`;
-  return [finding('warning', found, remedy)];
+  return [warning('settings', found, remedy)];
 }
 
 /** A value of a setting, and a text with the brokers that have it. */
@@ -270,8 +260,4 @@ function effectiveOf({ configs }: TopicDescription, name: string, ofBrokers: rea
 /** The replicas of the partition with the fewest. */
 function replicasOf({ partitions }: TopicDescription): number {
   return Math.min(...partitions.map(({ replicaIds }) => replicaIds.length));
-}
-
-function finding(level: Finding['level'], found: string, remedy: string): Finding {
-  return { level, check: 'settings', node: undefined, found, remedy };
 }

@@ -5,7 +5,7 @@
 import { counted, nodesText } from '@ottla/base';
 import { standbyAgeWarningMs } from '../limits.ts';
 import type { StandbyStatus } from '../standby/standby-types.ts';
-import { type Finding, fine } from './finding.ts';
+import { type Finding, fine, warning } from './finding.ts';
 
 /** The findings of `ottla doctor` for the status of a site. One that is not paired has findings only for the files that it keeps. */
 export function checkStandby(status: StandbyStatus): Finding[] {
@@ -16,37 +16,33 @@ function checkSetAside({ setAsideFiles }: StandbyStatus): Finding[] {
   const [first] = setAsideFiles;
   if (first === undefined) return [];
   return [
-    {
-      level: 'warning',
-      check: 'standby',
-      node: undefined,
-      found: `this site has set aside data that its topics and metadata do not have, in ${counted(setAsideFiles.length, 'file')} such as ${first.path} on node ${first.nodeId}`,
-      remedy: '"ottla standby status" lists the files; recover what you need, and then move or delete them',
-    },
+    warning(
+      'standby',
+      `this site has set aside data that its topics and metadata do not have, in ${counted(setAsideFiles.length, 'file')} such as ${first.path} on node ${first.nodeId}`,
+      '"ottla standby status" lists the files; recover what you need, and then move or delete them',
+    ),
   ];
 }
 
 function checkKept({ keptPaths }: StandbyStatus): Finding[] {
-  return keptPaths.map(({ nodeId, path }) => ({
-    level: 'warning',
-    check: 'standby',
-    node: undefined,
-    found: `node ${nodeId} keeps ${path}, because this site may have lost data`,
-    remedy: '"ottla doctor" says what it has, and when to delete it',
-  }));
+  return keptPaths.map(({ nodeId, path }) =>
+    warning(
+      'standby',
+      `node ${nodeId} keeps ${path}, because this site may have lost data`,
+      '"ottla doctor" says what it has, and when to delete it',
+    ),
+  );
 }
 
 /** Reports brokers that have not listed their files. Otherwise the warning about a file would disappear when its broker stops. */
 function checkUnreported({ phase, unreportedNodeIds }: StandbyStatus): Finding[] {
   if (phase === 'unpaired' || unreportedNodeIds.length === 0) return [];
   return [
-    {
-      level: 'warning',
-      check: 'standby',
-      node: undefined,
-      found: `the set-aside files of ${nodesText(unreportedNodeIds)} are unknown`,
-      remedy: 'a broker reports them only while it runs; start it',
-    },
+    warning(
+      'standby',
+      `the set-aside files of ${nodesText(unreportedNodeIds)} are unknown`,
+      'a broker reports them only while it runs; start it',
+    ),
   ];
 }
 

@@ -3,7 +3,7 @@ import { counted } from '@ottla/base';
 import type { TopicDescription } from '../types.ts';
 import { consequencesOf, titleOfUse } from '../uses/consequences.ts';
 import type { TopicUse } from '../uses/use-types.ts';
-import type { Finding } from './finding.ts';
+import { type Finding, warning } from './finding.ts';
 
 type Topic = Pick<TopicDescription, 'name' | 'configs'>;
 
@@ -20,13 +20,13 @@ export function checkUses(topics: readonly Topic[], uses: readonly TopicUse[]): 
 
 /** Only a warning, because the application may be retired. */
 function missingTopic(use: TopicUse): Finding[] {
-  return consequencesOf({ kind: 'delete' }, [use]).map(({ message }) => ({
-    level: 'warning',
-    check: 'uses',
-    node: undefined,
-    found: `topic ${use.topic} does not exist: ${message}`,
-    remedy: `"ottla topic restore ${use.topic}" brings it back from a backup. If ${titleOfUse(use)} is retired, run "ottla topic forget-uses ${use.kind} ${use.name || 'NAME'}"`,
-  }));
+  return consequencesOf({ kind: 'delete' }, [use]).map(({ message }) =>
+    warning(
+      'uses',
+      `topic ${use.topic} does not exist: ${message}`,
+      `"ottla topic restore ${use.topic}" brings it back from a backup. If ${titleOfUse(use)} is retired, run "ottla topic forget-uses ${use.kind} ${use.name || 'NAME'}"`,
+    ),
+  );
 }
 
 /** Reports a retention on a topic that holds the state of an application. `configs` is empty if the user may not see them. */
@@ -52,12 +52,10 @@ function pausedRetention(topics: readonly Topic[]): Finding[] {
     .map(({ name }) => name);
   if (names.length === 0) return [];
   return [
-    {
-      level: 'warning',
-      check: 'retention',
-      node: undefined,
-      found: `no record expires in ${counted(names.length, 'topic')} with retention.paused, which a restore sets: ${names.slice(0, 5).join(', ')}${names.length > 5 ? ', …' : ''}`,
-      remedy: 'raise retention.ms where you need the old records, and then run "ottla topic resume-retention --all"',
-    },
+    warning(
+      'retention',
+      `no record expires in ${counted(names.length, 'topic')} with retention.paused, which a restore sets: ${names.slice(0, 5).join(', ')}${names.length > 5 ? ', …' : ''}`,
+      'raise retention.ms where you need the old records, and then run "ottla topic resume-retention --all"',
+    ),
   ];
 }

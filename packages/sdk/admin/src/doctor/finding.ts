@@ -14,3 +14,8 @@ export interface Finding {
 export function fine(check: string, node: number | undefined, found: string): Finding {
   return { level: 'ok', check, node, found, remedy: undefined };
 }
+
+/** A warning about the whole cluster. */
+export function warning(check: string, found: string, remedy: string): Finding {
+  return { level: 'warning', check, node: undefined, found, remedy };
+}

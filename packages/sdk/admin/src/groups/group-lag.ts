@@ -8,7 +8,6 @@ import { errorOfItem } from '@ottla/client-core';
 import { IsolationLevel, type ListOffsetsPartition, logService } from '@ottla/rpc';
 import type { AdminContext } from '../context.ts';
 import { sizesTimeoutMsMax } from '../limits.ts';
-import type { TopicPartition } from '../types.ts';
 import type { GroupOffset } from './group-types.ts';
 
 /** An offset of a group, as its coordinator knows it. */
@@ -20,7 +19,10 @@ const about = 'end offset';
 const unknown: Lag = { endOffset: -1, lag: -1, lagMs: -1 };
 
 /** Completes the offsets with their lags, or with the reason why these are unknown. */
-export function addLags(context: AdminContext, offsets: readonly CommittedOffset[]): Promise<readonly GroupOffset[]> {
+export async function addLags(
+  context: AdminContext,
+  offsets: readonly CommittedOffset[],
+): Promise<readonly GroupOffset[]> {
   const lags = context.leaders.each<CommittedOffset, Lag>(offsets, {
     about,
     timeoutMs: sizesTimeoutMsMax,
@@ -49,15 +51,12 @@ export function addLags(context: AdminContext, offsets: readonly CommittedOffset
       });
     },
   });
-  return Promise.all(
-    offsets.map(async (offset, index) => {
-      try {
-        return { ...offset, ...((await lags[index]) ?? unknown) };
-      } catch (error) {
-        return { ...offset, ...unknown, unknownBecause: messageOf(error) };
-      }
-    }),
-  );
+  const outcomes = await Promise.allSettled(lags);
+  return offsets.map((offset, index) => {
+    const outcome = outcomes[index];
+    if (outcome?.status === 'fulfilled') return { ...offset, ...outcome.value };
+    return { ...offset, ...unknown, unknownBecause: messageOf(outcome?.reason) };
+  });
 }
 
 /** Deleted and compacted records before the next one do not count. `next` has the offset -1 if there is no record. */
@@ -75,11 +74,7 @@ function lagOf(
 }
 
 /** The lookups for a partition: its end offset, the first record that the group has not consumed, and its start offset. */
-function offsetQueries({
-  topic,
-  partition,
-  offset,
-}: TopicPartition & { readonly offset: number }): ListOffsetsPartition[] {
+function offsetQueries({ topic, partition, offset }: CommittedOffset): ListOffsetsPartition[] {
   const topicPartition = { topic, partition, currentLeaderEpoch: -1 };
   return [
     { ...topicPartition, at: { kind: 'latest' } },

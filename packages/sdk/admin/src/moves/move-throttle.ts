@@ -95,9 +95,7 @@ export class MoveThrottle {
   }
 
   async #read(): Promise<ThrottleState> {
-    const coordination = this.#coordination;
-    const keys: Key[] = [];
-    for await (const key of coordination.list(root)) keys.push(key);
+    const keys = await Array.fromAsync(this.#coordination.list(root));
     const others: Claim[] = [];
     const ended: string[] = [];
     for (const key of keys.filter(({ path }) => path.startsWith(claimsPrefix))) {

@@ -13,14 +13,12 @@ import type { AdminContext } from '../context.ts';
 import type {
   ClusterDescription,
   ClusterHealth,
-  FeatureLevel,
   MemberChange,
   QuorumMember,
   QuorumMemberRole,
   QuorumNode,
   QuorumRole,
   SnapshotPart,
-  SnapshotTaken,
 } from '../types.ts';
 
 /** The nodes that can be called, as any one of them knows them. */
@@ -43,16 +41,7 @@ export async function describeQuorum(context: AdminContext): Promise<ClusterHeal
   const { asked, quorum, error, brokers } = response;
   return {
     asked: nodeOf(asked),
-    quorum:
-      quorum === undefined
-        ? undefined
-        : {
-            leaderId: quorum.leaderId,
-            term: quorum.term,
-            committedPosition: quorum.committedPosition,
-            changing: quorum.changing,
-            members: quorum.members.map(memberOf),
-          },
+    quorum: quorum && { ...quorum, members: quorum.members.map(memberOf) },
     noQuorumBecause: quorum === undefined ? (error?.message ?? 'the node gave no reason') : undefined,
     brokers: brokers.map(({ rack, hostId, ...broker }) => ({
       ...broker,
@@ -71,29 +60,6 @@ export async function changeMembers(context: AdminContext, change: MemberChange)
   const remove = nodeIdsArgument('remove', removed);
   const names = [...add.map(({ id }) => `add node ${id}`), ...remove.map((id) => `remove node ${id}`)];
   await context.call(quorumService.changeMembers, { add, remove }, names.join(', '));
-}
-
-export async function transferLeader(context: AdminContext, id: number): Promise<void> {
-  await context.call(
-    quorumService.transferLeader,
-    { to: integerOption('id', id, 0) },
-    `hand the leadership to node ${id}`,
-  );
-}
-
-export async function unregisterBroker(context: AdminContext, id: number): Promise<void> {
-  await context.call(quorumService.unregisterBroker, { id: integerOption('id', id, 0) }, `unregister broker ${id}`);
-}
-
-export async function raiseFeatureLevels(
-  context: AdminContext,
-  validateOnly: boolean,
-): Promise<readonly FeatureLevel[]> {
-  return (await context.call(quorumService.raiseFeatureLevels, { validateOnly }, 'raise the feature levels')).features;
-}
-
-export function takeSnapshot(context: AdminContext): Promise<SnapshotTaken> {
-  return context.call(quorumService.takeSnapshot, {}, 'take a snapshot');
 }
 
 /** Yields all metadata of the cluster in parts, as they arrive. Throws if the snapshot is incomplete. */

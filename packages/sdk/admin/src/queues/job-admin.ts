@@ -238,30 +238,32 @@ export class JobAdmin {
     );
   }
 
-  async #changeByState(
+  #changeByState(
     change: 'cancel' | 'promote',
     states: readonly string[],
     signal: AbortSignal | undefined,
     onProgress?: (jobs: number) => void,
   ): Promise<number> {
     const action = `${change === 'cancel' ? 'drain' : change} the ${states.join(' and ')} jobs`;
-    let count = 0;
-    const changePartition = async (partition: number): Promise<void> => {
+    return this.#changeEachPartition(async (partition, total) => {
       // Each response gives the `endOffset` for the next request; 0 means that the partition is done.
       for (let endOffset: number | undefined; endOffset !== 0;) {
-        if (endOffset !== undefined) onProgress?.(count);
+        if (endOffset !== undefined) onProgress?.(total.jobs);
         signal?.throwIfAborted();
         const request: ChangeJobsByStateRequest = { change: JobChange[change], states, endOffset };
         const response = await this.#call(partition, jobsService.changeJobsByState, () => request, action);
-        count += response.jobs;
+        total.jobs += response.jobs;
         ({ endOffset } = response);
       }
-    };
-    await allParts(
-      Array.from({ length: await this.partitionCount() }, (_, partition) => changePartition(partition)),
-      () => count > 0,
-    );
-    return count;
+    });
+  }
+
+  /** Changes all partitions at once. Resolves with the number of jobs, which each call of `change` adds to. */
+  async #changeEachPartition(change: (partition: number, total: { jobs: number }) => Promise<void>): Promise<number> {
+    const total = { jobs: 0 };
+    const parts = Array.from({ length: await this.partitionCount() }, (_, partition) => change(partition, total));
+    await allParts(parts, () => total.jobs > 0);
+    return total.jobs;
   }
 
   /**
@@ -282,36 +284,24 @@ export class JobAdmin {
     });
   }
 
-  async #drain(
+  #drain(
     method: typeof jobsService.drainJobs | typeof jobsService.removeDeadJobs,
     delayed: boolean,
     signal: AbortSignal | undefined,
     onProgress?: (jobs: number) => void,
   ): Promise<number> {
-    let count = 0;
-    const drainPartition = async (partition: number): Promise<void> => {
-      for (
-        let range: { startOffset: number; endOffset?: number } = { startOffset: 0 };
-        range.startOffset !== range.endOffset;
-      ) {
-        if (range.startOffset > 0) onProgress?.(count);
+    const action = method === jobsService.drainJobs ? 'drain the jobs' : 'remove the dead jobs';
+    return this.#changeEachPartition(async (partition, total) => {
+      let range: { startOffset: number; endOffset?: number } = { startOffset: 0 };
+      while (range.startOffset !== range.endOffset) {
+        if (range.startOffset > 0) onProgress?.(total.jobs);
         signal?.throwIfAborted();
         const request = { ...range, delayed };
-        const { jobs, startOffset, endOffset }: DrainJobsResponse = await this.#call(
-          partition,
-          method,
-          () => request,
-          method === jobsService.drainJobs ? 'drain the jobs' : 'remove the dead jobs',
-        );
-        count += jobs;
-        range = { startOffset, endOffset };
+        const response: DrainJobsResponse = await this.#call(partition, method, () => request, action);
+        total.jobs += response.jobs;
+        range = { startOffset: response.startOffset, endOffset: response.endOffset };
       }
-    };
-    await allParts(
-      Array.from({ length: await this.partitionCount() }, (_, partition) => drainPartition(partition)),
-      () => count > 0,
-    );
-    return count;
+    });
   }
 
   /** Waits up to 2 s for the events of a partition from `sequence` on; 0 is the oldest. Without one, it only returns the current sequence. */
@@ -439,12 +429,8 @@ export class JobAdmin {
     const about = `${action} of queue ${this.#group}`;
     const timeoutMs = connection.settings.requestTimeoutMs + jobCallWaitMs;
     // After an unknown outcome, a repeated change would report that it has found nothing to change.
-    const isChange = [
-      jobsService.changeJob,
-      jobsService.changeJobsByState,
-      jobsService.drainJobs,
-      jobsService.removeDeadJobs,
-    ].some(({ path }) => path === method.path);
+    const { changeJob, changeJobsByState, drainJobs, removeDeadJobs } = jobsService;
+    const isChange = [changeJob, changeJobsByState, drainJobs, removeDeadJobs].some(({ path }) => path === method.path);
     const [response] = leaders.each<JobPartition, InLife<Response>>([queue], {
       about,
       aboutOne: () => about,

@@ -119,20 +119,10 @@ export class ScheduleAdmin {
       const { schedules } = await this.#call(schedulesService.listSchedules, { topic }, 'list the schedules');
       return schedules.flatMap(({ schedule, nextRunMs, lastRunMs }) => {
         if (schedule === undefined) return [];
-        const { cron, timeZone, everyMs, key, value } = schedule;
+        const { topic, name, cron, timeZone, everyMs, key, value } = schedule;
         const times = cron === '' ? { everyMs } : { cron, timeZone: timeZone || 'UTC' };
         const runs = { nextRun: new Date(nextRunMs), lastRun: lastRunMs < 0 ? undefined : new Date(lastRunMs) };
-        return [
-          {
-            topic: schedule.topic,
-            name: schedule.name,
-            ...times,
-            key,
-            value,
-            ...describedOptions(schedule.options),
-            ...runs,
-          },
-        ];
+        return { topic, name, ...times, key, value, ...describedOptions(schedule.options), ...runs };
       });
     });
   }

@@ -37,13 +37,8 @@ export async function addSizes(
       return requested.map(({ topic, partition }) => sizesOf(known.get(topic)?.[partition], `${topic}-${partition}`));
     },
   });
-  const reported = new Map<string, Sizes | string>();
-  await Promise.all(
-    missing.map(async ({ topic, partition }, index) => {
-      const sizes = await asking[index]?.catch(messageOf);
-      reported.set(`${topic}/${partition}`, sizes ?? 'no response');
-    }),
-  );
+  const sizes = await Promise.all(asking.map((one) => one.catch(messageOf)));
+  const reported = new Map(missing.map(({ topic, partition }, index) => [`${topic}/${partition}`, sizes[index]]));
   return topics.map((topic) => ({
     ...topic,
     partitions: topic.partitions.map((one) =>
