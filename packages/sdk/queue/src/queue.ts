@@ -1,12 +1,12 @@
-import {
-  type CancelJobOptions,
-  type DrainOptions,
-  type JobPage,
-  type ListableJobState,
-  type ListJobsOptions,
-  type QueueDeletion,
-  type QueueDescription,
-  type ScheduleDescription,
+import type {
+  CancelJobOptions,
+  DrainOptions,
+  JobPage,
+  ListableJobState,
+  ListJobsOptions,
+  QueueDeletion,
+  QueueDescription,
+  ScheduleDescription,
 } from '@ottla/admin';
 import {
   type AbortOptions,
@@ -24,7 +24,7 @@ import type { Receipt, RecordMetadata } from '@ottla/producer';
 import { type AddedJob, addedJob } from './adding/added-job.ts';
 import { withCommonOptions } from './adding/common-options.ts';
 import { deleteSchedule, putSchedule } from './adding/put-schedule.ts';
-import { type QueueListener } from './events/event-feed.ts';
+import type { QueueListener } from './events/event-feed.ts';
 import type { BatchHandler, JobHandler } from './job.ts';
 import { closeMs } from './limits.ts';
 import { checkJobWithSteps, checkNewJobs, warnIfNameComesFirst } from './options/call-checks.ts';
@@ -308,15 +308,12 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
       throw new InvalidOptionError(
         'schedule has no fourth argument; give the options of its jobs beside cron or every',
       );
-    const parts = { topic: this.name, admin: this.#parts.admin, sender: this.#parts.sender, setUp: this.#parts.setUp };
-    return this.#parts.guard.track(times, () => putSchedule(parts, name, times, data));
+    return this.#parts.guard.track(times, () => putSchedule(this.#parts, name, times, data));
   }
 
   /** Deletes a schedule. Resolves with true if it existed. */
   unschedule(name: string, options?: AbortOptions): Promise<boolean> {
-    return this.#parts.guard.run('unschedule', options, () =>
-      deleteSchedule({ topic: this.name, admin: this.#parts.admin, setUp: this.#parts.setUp }, name),
-    );
+    return this.#parts.guard.run('unschedule', options, () => deleteSchedule(this.#parts, name));
   }
 
   /** The schedules of this queue, with their next runs. */
@@ -390,17 +387,8 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
           'an object; redrive(id) retries one job',
         );
         this.#parts.setUp.checkOpen();
-        const parts = {
-          admin: this.#parts.admin,
-          jobs: this.#parts.jobs,
-          producer: this.#parts.sender.producer,
-          clock: this.#parts.platform.clock,
-          topic: this.name,
-          group: this.group,
-          hasUniqueIds: this.#parts.hasUniqueIds,
-        };
         flagOption('validateOnly', validateOnly);
-        return this.#parts.withJobs(() => requeue(parts, validateOnly, signal));
+        return this.#parts.withJobs(() => requeue(this.#parts, validateOnly, signal));
       },
     );
   }
@@ -418,8 +406,7 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
         names: { signal: true },
         usage: 'it removes the whole queue, and cancel(id) one job',
       });
-      const parts = { admin: this.#parts.admin, setUp: this.#parts.setUp, topic: this.name, group: this.group };
-      return deleteQueue(parts, options);
+      return deleteQueue(this.#parts, options);
     });
     // `close` waits for the guarded calls, so it must not run inside one.
     await this.close();

@@ -2,11 +2,11 @@
  * Moves old delayed jobs to the end of their partition, so that retention can delete the finished jobs behind them. This only writes the
  * copies. The leader replaces each original in one step, or drops the copy if the original has changed, so an interruption does no harm.
  */
-import type { Admin, JobAdmin, JobDescription } from '@ottla/admin';
+import type { JobAdmin, JobDescription } from '@ottla/admin';
 import { type Clock, counted, type JobPosition, jobIdOf, parseJobId, type TopicLife } from '@ottla/base';
 import { RequestFailedError } from '@ottla/client-core';
-import type { Producer } from '@ottla/producer';
 import { requeuedJobs, requeueMarginMs } from './limits.ts';
+import type { QueueParts } from './queue-parts.ts';
 import { idHeaders, jobHeaders } from './records/job-headers.ts';
 
 /** A job that `requeue` has found. With `validateOnly`, a job that can be moved has neither `newId` nor `keptBecause`. */
@@ -18,15 +18,7 @@ export interface RequeuedJob {
   readonly keptBecause?: string | undefined;
 }
 
-interface RequeueParts {
-  readonly admin: Admin;
-  readonly jobs: JobAdmin;
-  readonly producer: Producer;
-  readonly clock: Clock;
-  readonly topic: string;
-  readonly group: string;
-  readonly hasUniqueIds: boolean;
-}
+type RequeueParts = Pick<QueueParts, 'admin' | 'jobs' | 'sender' | 'platform' | 'name' | 'group' | 'hasUniqueIds'>;
 
 const positionOf = (id: string): JobPosition => parseJobId(id) as JobPosition;
 const dueSoon = 'it is due soon, and then frees the disk by itself';
@@ -40,7 +32,7 @@ export async function requeue(
   validateOnly: boolean,
   signal: AbortSignal | undefined,
 ): Promise<RequeuedJob[]> {
-  const { partitions, ordersByKey, hasSteps } = await parts.admin.queues.describeTopic(parts.group, parts.topic);
+  const { partitions, ordersByKey, hasSteps } = await parts.admin.queues.describeTopic(parts.group, parts.name);
   if (hasSteps === true)
     throw refusal(
       parts,
@@ -92,11 +84,11 @@ export async function requeue(
   return results;
 }
 
-function refusal({ topic }: RequeueParts, reason: string): RequestFailedError {
+function refusal({ name: topic }: RequeueParts, reason: string): RequestFailedError {
   return new RequestFailedError(`no job of ${topic} was moved${reason}`, { outcome: 'definitelyFailed' });
 }
 
-async function otherGroupProblem({ admin, topic, group }: RequeueParts): Promise<string | undefined> {
+async function otherGroupProblem({ admin, name: topic, group }: RequeueParts): Promise<string | undefined> {
   const { uses, incompleteBecause } = await admin.uses.list([topic]);
   return uses.some(({ kind, role, name }) => kind === 'queue' && role === 'reads' && name !== group)
     ? 'another group of workers reads the topic, and would run the copies too; turn on tiered storage for the topic to free its disk space'
@@ -107,7 +99,7 @@ async function otherGroupProblem({ admin, topic, group }: RequeueParts): Promise
  * A leader that cannot read the end of the log, for example behind an open transaction, would not read the copies either. The lookup
  * of an unused `customId` succeeds only once all jobs are read.
  */
-async function whenAllRead({ jobs, topic }: RequeueParts): Promise<void> {
+async function whenAllRead({ jobs, name: topic }: RequeueParts): Promise<void> {
   try {
     await jobs.get('ottla-requeue', { record: false });
   } catch (cause) {
@@ -120,7 +112,7 @@ async function whenAllRead({ jobs, topic }: RequeueParts): Promise<void> {
 
 /** The delayed jobs below `endOffset`. One more entry stands for all those after the first `countMax`. */
 export async function oldJobs(
-  { jobs, clock }: Pick<RequeueParts, 'jobs' | 'clock'>,
+  { jobs, platform: { clock } }: Pick<RequeueParts, 'jobs' | 'platform'>,
   { partition, endOffset }: { readonly partition: number; readonly endOffset: number },
   ordersByKey: boolean,
   countMax: number,
@@ -166,7 +158,7 @@ async function* listed(
 }
 
 async function move(
-  { jobs, producer, clock, topic, hasUniqueIds }: RequeueParts,
+  { jobs, sender, platform: { clock }, name: topic, hasUniqueIds }: RequeueParts,
   life: TopicLife,
   id: string,
 ): Promise<RequeuedJob> {
@@ -182,7 +174,7 @@ async function move(
     .map(({ key, value }) => [key, value] as const);
   headers.push([jobHeaders.dueMs, Buffer.from(String(until.getTime()))]);
   headers.push([jobHeaders.copyOf, Buffer.from(`${jobIdOf(life, partition, offset, true)} ${until.getTime()}`)]);
-  const sent = await producer.send({ topic, partition, key: record.key, value: record.value, headers });
+  const sent = await sender.producer.send({ topic, partition, key: record.key, value: record.value, headers });
   const newId = jobIdOf(life, partition, sent.offset, hasUniqueIds);
   const copy = await jobs.get(newId, { record: false });
   if (copy === undefined || copy.waitsFor === 'transaction' || copy.waitsFor === 'read')

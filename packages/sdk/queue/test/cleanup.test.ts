@@ -272,7 +272,7 @@ test('requeue reports a job that is due soon, and those above its limit', async 
   const queue = await pinnedQueue('1m');
   expect(await settle(queue.requeue())).toEqual([{ id: '0-0', keptBecause: expect.stringContaining('due soon') }]);
   await settle(queue.addMany([{ data: 'd' }, { data: 'e' }, { data: 'f' }], { delay: '1d' }));
-  const parts = { jobs: admin.queues.jobs('jobs', 'jobs'), clock: cluster.clientPlatform.clock };
+  const parts = { jobs: admin.queues.jobs('jobs', 'jobs'), platform: cluster.clientPlatform };
 
   const found = await settle(oldJobs(parts, { partition: 0, endOffset: 7 }, true, 2));
 

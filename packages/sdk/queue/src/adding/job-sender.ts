@@ -6,7 +6,6 @@ import {
   ClosedError,
   type Duration,
   detach,
-  errorOfLoad,
   InvalidOptionError,
   isDatabaseHandle,
   OttlaClientError,
@@ -19,7 +18,15 @@ import { Producer } from '@ottla/producer';
 import { partitionCountAgeMsMax, stalledAddMs } from '../limits.ts';
 import { samePartitionCheck } from '../options/call-checks.ts';
 import { type AddManyOptions, dueMsOf, type NewJob } from '../options/options.ts';
-import { type AnyTopic, encodeJob, type JobRecord, keepJob, mapJobs } from '../records/job-codec.ts';
+import {
+  type AnyTopic,
+  encodeJob,
+  type JobRecord,
+  keepJob,
+  loadSerializers,
+  mapJobs,
+  needsLoad,
+} from '../records/job-codec.ts';
 import { headersOf, looksLikeJobId, needsJobOptions } from '../records/job-headers.ts';
 import type { OptionSupport, SetUp } from '../setup/set-up.ts';
 
@@ -58,8 +65,7 @@ export class JobSender {
   constructor(parts: SenderParts) {
     this.#parts = parts;
     this.#checkPartition = samePartitionCheck(parts.platform.logger, parts.topic.name);
-    this.#canSerialize =
-      parts.topic.key.loadToSerialize === undefined && parts.topic.value.loadToSerialize === undefined;
+    this.#canSerialize = !needsLoad(parts.topic);
   }
 
   get producer(): Producer {
@@ -177,13 +183,8 @@ export class JobSender {
 
   async #prepare(): Promise<Prepared> {
     this.#partitionsAskedMs = -Infinity;
-    const { name, key, value } = this.#parts.topic;
     const retentionMs = await this.#parts.setUp.forAdding();
-    await Promise.all([key.loadToSerialize?.(name, 'key'), value.loadToSerialize?.(name, 'value')]).catch(
-      (thrown: unknown) => {
-        throw thrown instanceof OttlaClientError ? thrown : errorOfLoad(thrown, name);
-      },
-    );
+    await loadSerializers(this.#parts.topic);
     this.#canSerialize = true;
     return { retentionMs };
   }

@@ -5,11 +5,9 @@ import {
   type ClientPlatform,
   clientOptionNames,
   type Duration,
-  errorOfLoad,
   hasDatabase,
   InvalidOptionError,
   isDatabaseHandle,
-  OttlaClientError,
   type OutboxJob,
   offerJobPlacement,
   outboxQueueKey,
@@ -27,7 +25,7 @@ import {
   type QueueOptions,
   queueOptionNames,
 } from '../options/options.ts';
-import { type AnyTopic, encodeJob, keepJob, mapJobs } from '../records/job-codec.ts';
+import { type AnyTopic, encodeJob, keepJob, loadSerializers, mapJobs, needsLoad } from '../records/job-codec.ts';
 import { headersOf, jobHeaders } from '../records/job-headers.ts';
 import type { SetUp } from '../setup/set-up.ts';
 import type { JobSender } from './job-sender.ts';
@@ -55,13 +53,12 @@ export class OutboxJobs {
   #canSerialize: boolean;
 
   constructor(queue: object, parts: OutboxJobsParts) {
-    const { key, value } = parts.topic;
     this.#parts = parts;
     this.#shared = parts.options.client && resolveClientOptions(parts.options).shared;
     this.#setUpOptions = Object.fromEntries(
       Object.entries(parts.options).filter(([name]) => setUpOptions.includes(name)),
     );
-    this.#canSerialize = key.loadToSerialize === undefined && value.loadToSerialize === undefined;
+    this.#canSerialize = !needsLoad(parts.topic);
     offerJobPlacement(queue, (job) => this.#partitionOf(job));
   }
 
@@ -99,7 +96,8 @@ export class OutboxJobs {
       headers: headersOf(job, dueMsOf(job, nowMs)),
     }));
     const sending = { db: options.db as object, signal: options.signal, [outboxQueueKey]: this.#setUpOptions };
-    if (!this.#canSerialize) await this.#loadSchemas();
+    if (!this.#canSerialize) await loadSerializers(topic);
+    this.#canSerialize = true;
     const records = mapJobs(checked, ({ content, headers }) => encodeJob(topic, content, headers, nowMs));
     await sender.producer.sendMany(records, sending);
   }
@@ -120,16 +118,6 @@ export class OutboxJobs {
     const outbox = this.#shared?.outbox;
     if (outbox?.isOpen() === true && mayBeCustomId(textArgument('id', id)))
       await outbox.published(this.#parts.topic.name, id, { timeoutMs, signal });
-  }
-
-  async #loadSchemas(): Promise<void> {
-    const { name, key, value } = this.#parts.topic;
-    try {
-      await Promise.all([key.loadToSerialize?.(name, 'key'), value.loadToSerialize?.(name, 'value')]);
-    } catch (thrown) {
-      throw thrown instanceof OttlaClientError ? thrown : errorOfLoad(thrown, name);
-    }
-    this.#canSerialize = true;
   }
 
   /** Takes a job without data through the steps of `add`, up to the write. The queue of a relay has bytes as keys. */

@@ -15,7 +15,7 @@ import type { SetUp } from '../setup/set-up.ts';
 import type { JobSender } from './job-sender.ts';
 
 interface ScheduleParts {
-  readonly topic: string;
+  readonly name: string;
   readonly admin: Admin;
   readonly sender: JobSender;
   readonly setUp: SetUp;
@@ -23,7 +23,7 @@ interface ScheduleParts {
 
 /** Serializes the job like any other, and stores it as a schedule. Resolves with the time of the next run. */
 export function putSchedule(
-  { topic, admin, sender, setUp }: ScheduleParts,
+  { name: topic, admin, sender, setUp }: ScheduleParts,
   name: string,
   times: ScheduleTimes<unknown> & AbortOptions,
   data: unknown,
@@ -41,7 +41,7 @@ export function putSchedule(
 }
 
 /** Resolves with whether the schedule existed. A queue that was never used has none. */
-export function deleteSchedule({ topic, admin, setUp }: Omit<ScheduleParts, 'sender'>, name: string): Promise<boolean> {
+export function deleteSchedule({ name: topic, admin, setUp }: ScheduleParts, name: string): Promise<boolean> {
   setUp.checkOpen();
   return retryChange(setUp, () =>
     admin.schedules.delete(topic, name).catch(ifRefused('UNKNOWN_TOPIC_OR_PARTITION', false)),

@@ -3,9 +3,11 @@
 import type { JobAdmin, JobDescription, JobStatus } from '@ottla/admin';
 import {
   type Deserializer,
+  errorOfLoad,
   type HeaderValue,
   InvalidOptionError,
   keepValue,
+  OttlaClientError,
   RejectJobError,
   reasonOf,
   SerializationError,
@@ -101,6 +103,19 @@ function serialize(topic: AnyTopic, part: 'key' | 'value', value: unknown, heade
   } catch (cause) {
     const subject = `the ${part === 'key' ? 'key option' : 'data'} of a job for ${topic.name}`;
     throw new SerializationError(`${subject} cannot be serialized: ${reasonOf(cause)}`, { cause });
+  }
+}
+
+/** Whether `loadSerializers` must precede the first `encodeJob`. */
+export function needsLoad({ key, value }: AnyTopic): boolean {
+  return key.loadToSerialize !== undefined || value.loadToSerialize !== undefined;
+}
+
+export async function loadSerializers({ name, key, value }: AnyTopic): Promise<void> {
+  try {
+    await Promise.all([key.loadToSerialize?.(name, 'key'), value.loadToSerialize?.(name, 'value')]);
+  } catch (thrown) {
+    throw thrown instanceof OttlaClientError ? thrown : errorOfLoad(thrown, name);
   }
 }
 

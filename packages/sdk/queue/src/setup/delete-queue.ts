@@ -5,13 +5,13 @@ import type { SetUp } from './set-up.ts';
 interface DeletionParts {
   readonly admin: Admin;
   readonly setUp: SetUp;
-  readonly topic: string;
+  readonly name: string;
   readonly group: string;
 }
 
 /** Succeeds for a queue that was never used. A topic that the group does not read may be no queue at all, so that is rejected. */
 export async function deleteQueue(
-  { admin, setUp, topic, group }: DeletionParts,
+  { admin, setUp, name: topic, group }: DeletionParts,
   options: AbortOptions,
 ): Promise<QueueDeletion> {
   const queues = await admin.queues.describe(group).catch(async (error: unknown) => {
