@@ -9,7 +9,7 @@ import {
   clientOptionNames,
   type Duration,
   InvalidOptionError,
-  OttlaClientError,
+  noneIfGroupMissing,
   platformOf,
   textArgument,
 } from '@ottla/client-core';
@@ -54,10 +54,7 @@ export async function resetApplication(
     const topics = Object.keys((await abortable(signal, () => readManifest(client, applicationId))).topics).filter(
       (name) => existing.has(name),
     );
-    const [group] = await admin.describeGroups([applicationId], { lag: false, signal }).catch((error: unknown) => {
-      if (error instanceof OttlaClientError && error.kafkaError === 'GROUP_ID_NOT_FOUND') return [];
-      throw error;
-    });
+    const [group] = await admin.describeGroups([applicationId], { lag: false, signal }).catch(noneIfGroupMissing);
     if (!preview && group !== undefined && group.members.length > 0)
       throw new StreamsError(
         'stateInUse',

@@ -115,7 +115,11 @@ export function codecOf(serde: Serde<unknown>, topic: string, part: 'key' | 'val
 
 /** Internal values: JSON if that loses nothing, else the format of `structuredClone`, which begins with the byte 0xff. */
 export const anyValue: Codec = {
-  ...packing('any', packValue, unpackValue),
+  format: 'any',
+  serde: undefined,
+  writesHeaders: false,
+  pack: packValue,
+  unpack: unpackValue,
   encode: (value, _headers, onLoss) => (isJson(value) ? dataOfText(JSON.stringify(value)) : cloneBytes(value, onLoss)),
   decode: (bytes) => (bytes === null ? null : decodeValue(bytes)),
 };
@@ -147,14 +151,6 @@ export const plainOutput: Codec = {
 export function partitionsAlike(one: Codec, other: Codec): boolean {
   const formatOf = ({ format }: Codec): string => (format === 'string' ? 'any' : format);
   return formatOf(one) === formatOf(other);
-}
-
-function packing(format: string, pack: Codec['pack'], unpack: Codec['unpack']): Codec {
-  return {
-    ...{ format, serde: undefined, writesHeaders: false, pack, unpack },
-    encode: (value) => pack(value),
-    decode: (bytes) => (bytes === null ? null : unpack(binaryOf(bytes))),
-  };
 }
 
 function packValue(value: unknown, onLoss?: LossListener): string {

@@ -1,6 +1,6 @@
 /** Which values survive JSON or `structuredClone`, and where the others would lose content. */
 import { types } from 'node:util';
-import { hiddenContentOf } from '@ottla/base';
+import { hiddenContentOf, isInstance } from '@ottla/base';
 import { jsonDepthMax } from '../limits.ts';
 
 /** Whether JSON gives an equal value back. */
@@ -76,9 +76,8 @@ const cloned: ReadonlySet<string> = new Set(
 
 /** A class with only public fields loses no content. Under Jest, the last prototype may be the `Object.prototype` of another realm. */
 function classWithMethodsOf(value: object): string | undefined {
-  const prototype = Object.getPrototypeOf(value) as object | null;
-  if (prototype === null || prototype === Object.prototype || Object.getPrototypeOf(prototype) === null)
-    return undefined;
+  if (!isInstance(value)) return undefined;
+  const prototype = Object.getPrototypeOf(value) as object;
   if (Reflect.ownKeys(prototype).every((name) => name === 'constructor')) return classWithMethodsOf(prototype);
   return (prototype.constructor as { name?: string } | undefined)?.name || 'a class';
 }

@@ -1,4 +1,6 @@
 /** Copies the committed records of partitions to store partitions, in the background: for restores, standbys and global tables. */
+
+import { nextTurn } from '@ottla/base';
 import { type ClientOptions, type ClientPlatform, type Duration, OttlaClientError, wait } from '@ottla/client-core';
 import { Consumer, type ConsumerRecord, partitionKey, type TopicPartition, WakeupError } from '@ottla/consumer';
 import { deletionsKeptMs, markerPollMs, pollMsMax, pollRecordsMax, rejoinPauseMs } from '../limits.ts';
@@ -101,7 +103,7 @@ export class Follower {
       if (load !== undefined) await load(records);
       this.#write(records, positions);
       this.#release();
-      if (records.length > 0) await new Promise<void>((resolve) => platform.timers.soon(resolve));
+      if (records.length > 0) await nextTurn(platform.timers);
     }
   }
 

@@ -1,10 +1,11 @@
 /** Keeps the global tables of an instance current. */
 import type { TopicPartition } from '@ottla/consumer';
+import type { StoreSpec } from '../graph/graph.ts';
 import { globalChange } from '../task/global-rows.ts';
 import { clearIfStale, type Followed, Follower } from './follower.ts';
 import { type InstanceParts, persistently } from './parts.ts';
 import { decodingLoader } from './schemas.ts';
-import type { Layout } from './topics.ts';
+import { type Layout, partitionsOf } from './topics.ts';
 
 export class GlobalTables {
   readonly #parts: InstanceParts;
@@ -39,25 +40,15 @@ export class GlobalTables {
   /** Follows all partitions that are not followed yet. Resolves when the tables have all records that were written before. */
   async #follow(topics: Layout['topics']): Promise<void> {
     const { plan, setup, admin, platform } = this.#parts;
-    const partitions = plan.globals
-      .flatMap((spec) => {
-        const partitions = topics.get(spec.name)?.partitions ?? 0;
-        const lifeId = this.#lifeIds.get(spec.name) ?? '';
-        return Array.from(
-          { length: partitions },
-          (_, partition): Followed => ({
-            ...{
-              topic: spec.name,
-              partition,
-              lifeId,
-              storePartition: setup.storePartitionOf(spec, 0),
-              hasMarkers: false,
-            },
-            changeOf: (record) => globalChange(spec, record, setup),
-          }),
-        );
-      })
-      .filter((source) => this.#find(source) === undefined);
+    const sourcesOf = (spec: StoreSpec): Followed[] =>
+      partitionsOf([spec.name], { topics }).map((topicPartition) => ({
+        ...topicPartition,
+        lifeId: this.#lifeIds.get(spec.name) ?? '',
+        storePartition: setup.storePartitionOf(spec, 0),
+        hasMarkers: false,
+        changeOf: (record) => globalChange(spec, record, setup),
+      }));
+    const partitions = plan.globals.flatMap(sourcesOf).filter((source) => this.#find(source) === undefined);
     if (partitions.length === 0) return;
     const ends = await persistently(this.#parts, () => admin.listOffsets(partitions, 'latest'));
     const followed = new Set(this.#follower.partitions.map(({ topic }) => topic));

@@ -3,7 +3,7 @@
 import { Admin } from '@ottla/admin';
 import { messageOf, randomUuid, type Timer } from '@ottla/base';
 import { type ClientPlatform, wait } from '@ottla/client-core';
-import { isClusterError } from '../errors.ts';
+import { isClusterError, resetCommand, StreamsError } from '../errors.ts';
 import type { Plan } from '../graph/plan.ts';
 import {
   fencedAgainMsMin,
@@ -22,16 +22,16 @@ import type { TopicRules } from '../task/records.ts';
 import type { TaskSetup } from '../task/task-setup.ts';
 import { TaskTracing } from '../task/task-tracing.ts';
 import { repeat, startChores } from './chores.ts';
+import { countCommitted } from './committed-records.ts';
 import { GlobalTables } from './global-tables.ts';
 import { LocalState } from './local-state.ts';
 import { Member } from './member.ts';
-import { checkOffsets } from './offsets-check.ts';
 import { isRefusal, refreshRules } from './output-rules.ts';
 import { type InstanceParts, isPassing, persistently, type StreamsCounts } from './parts.ts';
 import { Progress } from './progress.ts';
 import { loadToEncode } from './schemas.ts';
 import { changeOfLives, changeOfMatches, OutputWatch } from './topic-watch.ts';
-import { type Layout, prepareTopics } from './topics.ts';
+import { type Layout, partitionsOf, prepareTopics } from './topics.ts';
 
 export interface InstanceInput {
   readonly plan: Plan;
@@ -228,4 +228,22 @@ export class Instance {
     await this.globals.load(layout);
     return layout;
   }
+}
+
+/**
+ * The offsets of a group can be lost while its changelogs stay. All input would then be added to the state a second time. So this throws
+ * if the application has state and no offsets. Without transactions, that is also normal before the first commit.
+ */
+async function checkOffsets(parts: InstanceParts, layout: Layout, progress: Progress): Promise<void> {
+  const { plan, settings, admin } = parts;
+  const changelogs = plan.changelogs();
+  if (settings.guarantee !== 'exactlyOnce' || changelogs.length === 0 || (await progress.hasBegun(layout))) return;
+  const ends = (await admin.listOffsets(partitionsOf(changelogs, layout), 'latest')).filter(({ offset }) => offset > 0);
+  // Another instance may have made the first commit meanwhile.
+  if (ends.length === 0 || (await countCommitted(parts, ends, 1)) === 0 || (await progress.hasBegun(layout))) return;
+  const { applicationId } = plan;
+  throw new StreamsError(
+    'incompatibleTopology',
+    `application ${applicationId} has state, but the offsets of its group have expired or were deleted, so its input would count twice; set them with "ottla group reset-offsets", or run ${resetCommand(applicationId)}`,
+  );
 }

@@ -46,12 +46,10 @@ export class LocalState {
     const { plan, setup, settings } = this.#parts;
     const topic = plan.changelogOf(spec);
     return {
-      ...{
-        topic,
-        partition,
-        lifeId: layout.lifeIds.get(topic) ?? '',
-        storePartition: setup.storePartitionOf(spec, partition),
-      },
+      topic,
+      partition,
+      lifeId: layout.lifeIds.get(topic) ?? '',
+      storePartition: setup.storePartitionOf(spec, partition),
       hasMarkers: settings.guarantee === 'exactlyOnce',
       changeOf: ({ key, value }) =>
         key === null ? undefined : [binaryOf(key), value === null ? undefined : binaryOf(value)],
@@ -135,16 +133,11 @@ export class LocalState {
     const unused = this.#unused(wanted);
     for (const storePartition of this.#unusedSinceMs.keys())
       if (!unused.includes(storePartition)) this.#unusedSinceMs.delete(storePartition);
-    for (const storePartition of unused)
-      if (!this.#unusedSinceMs.has(storePartition)) this.#unusedSinceMs.set(storePartition, nowMs);
-    if (!storage.isDurable) for (const storePartition of unused) storePartition.clear();
-    else
-      unused
-        .find(
-          (storePartition) =>
-            nowMs - (this.#unusedSinceMs.get(storePartition) ?? nowMs) >= settings.stateCleanupDelayMs,
-        )
-        ?.shrink();
+    for (const storePartition of unused) this.#unusedSinceMs.getOrInsert(storePartition, nowMs);
+    const isDue = (one: StorePartition): boolean =>
+      nowMs - (this.#unusedSinceMs.get(one) ?? nowMs) >= settings.stateCleanupDelayMs;
+    if (storage.isDurable) unused.find(isDue)?.shrink();
+    else for (const storePartition of unused) storePartition.clear();
   }
 
   #unused(wanted: readonly Followed[]): StorePartition[] {

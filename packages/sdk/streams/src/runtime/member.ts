@@ -2,7 +2,7 @@
  * One membership of an instance in its group: the loop that polls, runs tasks and commits. Only this loop uses the tasks; rebalances wait
  * for it. After any failure the membership ends with all uncommitted work, and the instance makes a new one.
  */
-import { counted } from '@ottla/base';
+import { counted, nextTurn } from '@ottla/base';
 import { detach, InvalidStateError, RequestFailedError, withClientDefaults } from '@ottla/client-core';
 import { Consumer, type MissedOffsets, partitionKey, type TopicPartition, WakeupError } from '@ottla/consumer';
 import { StreamsError } from '../errors.ts';
@@ -17,10 +17,10 @@ import {
   uncommittedEntriesMax,
   unsentBytesMax,
 } from '../limits.ts';
+import { decodeMarks } from '../order/marks.ts';
 import { CallRunner } from '../task/call-runner.ts';
 import type { Task } from '../task/task.ts';
 import { AssignedTask } from './assigned-task.ts';
-import { compareEvidence } from './evidence-check.ts';
 import type { RawRecord } from './follower.ts';
 import { keySampler } from './key-samples.ts';
 import type { LocalState } from './local-state.ts';
@@ -117,7 +117,7 @@ export class Member {
         await this.#poll(waitMs);
         waitMs = await this.#round();
         // Polls of buffered records resolve at once, and would keep the network and timers waiting.
-        await new Promise<void>((resolve) => platform.timers.soon(resolve));
+        await nextTurn(platform.timers);
       }
       await this.#commit('all');
     } finally {
@@ -378,4 +378,22 @@ function reportMissed(
 
 function lossError(): RequestFailedError {
   return new RequestFailedError('the group has given the partitions of this instance to others', { retriable: true });
+}
+
+/**
+ * Compares the `KeyEvidence` of this instance with that which all instances have committed. Call it after a commit of the offsets of `own`.
+ * Throws if a join can miss pairs.
+ */
+async function compareEvidence(
+  { admin, plan, setup: { evidence } }: InstanceParts,
+  consumer: Consumer,
+  own: readonly TopicPartition[],
+): Promise<void> {
+  // This waits until the commit is visible. Otherwise two instances that commit at once could each read the offsets without the other's.
+  await consumer.committed(own);
+  const [group] = await admin.describeGroups([plan.applicationId], { lag: false });
+  for (const source of evidence.sources)
+    for (const { topic, metadata } of group?.offsets ?? [])
+      if (topic === source.topic.name) evidence.add(source, decodeMarks(metadata).keys);
+  evidence.needsComparison = false;
 }

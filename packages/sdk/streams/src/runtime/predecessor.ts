@@ -48,7 +48,7 @@ export async function dismissPredecessor(
 
 /** Resolves with undefined if the node does not respond. */
 function send(
-  { channels, platform, settings }: Connection,
+  { channels, platform, callMetadata }: Connection,
   server: ServerAddress,
   request: JoinRequest,
 ): Promise<JoinResponse | undefined> {
@@ -69,7 +69,7 @@ function send(
         ended: () => finish(),
         failed: () => finish(),
       },
-      { metadata: new Map([['ottla-client-id', settings.clientId]]) },
+      { metadata: callMetadata },
     );
     stream.write(request);
     stream.end();

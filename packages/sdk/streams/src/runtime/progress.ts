@@ -42,10 +42,7 @@ export class Progress {
 
   /** For all records that these partitions have now. */
   async caughtUp(partitions: readonly TopicPartition[], layout: Layout): Promise<void> {
-    await this.passed(
-      await persistently(this.#parts, () => this.#parts.admin.listOffsets(partitions, 'latest')),
-      layout,
-    );
+    await this.passed(await this.#endsOf(partitions), layout);
   }
 
   /** Like `drained`, and for the results that the times of those records make due. It stops waiting for them when more input comes. */
@@ -79,9 +76,8 @@ export class Progress {
 
   /** It remembers since when each partition is quiet. */
   boardOf(layout: Layout): TimeBoard {
-    const board = this.#boards.get(layout) ?? new TimeBoard(layout.times, this.#parts.settings.partitionIdleMs);
-    this.#boards.set(layout, board);
-    return board;
+    const { partitionIdleMs } = this.#parts.settings;
+    return this.#boards.getOrInsertComputed(layout, () => new TimeBoard(layout.times, partitionIdleMs));
   }
 
   /** The committed offsets of the inputs that decide event time, and after them their ends. It waits for no open transaction. */
@@ -126,8 +122,10 @@ export class Progress {
 
   async #ends(topics: readonly string[], layout: Layout): Promise<readonly PartitionPosition[]> {
     const partitions = partitionsOf(topics, layout);
-    return partitions.length === 0
-      ? []
-      : persistently(this.#parts, () => this.#parts.admin.listOffsets(partitions, 'latest'));
+    return partitions.length === 0 ? [] : this.#endsOf(partitions);
+  }
+
+  #endsOf(partitions: readonly TopicPartition[]): Promise<readonly PartitionPosition[]> {
+    return persistently(this.#parts, () => this.#parts.admin.listOffsets(partitions, 'latest'));
   }
 }

@@ -3,6 +3,7 @@
  * has created deletes its records after seven days. A row that nobody has changed since would be missing.
  */
 import type { Admin, ConfigDescription } from '@ottla/admin';
+import { ifRefused } from '@ottla/client-core';
 import { isClusterError, StreamsError } from '../errors.ts';
 import { type InstanceParts, isPassing } from './parts.ts';
 
@@ -32,9 +33,8 @@ export async function keepRows({ admin, platform }: InstanceParts, topic: string
 
 /** Throws if rows may be gone already. Returns whether the topic is known to have a retention that nobody has chosen. */
 export async function checkRows(admin: Admin, topic: string, partitions: number): Promise<boolean> {
-  const configs = await admin.describeConfigs({ type: 'topic', name: topic }).catch((thrown: unknown) => {
-    if (!isClusterError(thrown) || thrown.kafkaError !== 'TOPIC_AUTHORIZATION_FAILED') throw thrown;
-  });
+  const unlessDenied = ifRefused('TOPIC_AUTHORIZATION_FAILED', undefined);
+  const configs = await admin.describeConfigs({ type: 'topic', name: topic }).catch(unlessDenied);
   if (configs !== undefined && !hasDefaultRetention(configs)) return false;
   if (await hasDeletedRecords(admin, topic, partitions))
     throw new StreamsError(

@@ -1,7 +1,7 @@
 /** Notices that a topic is deleted or replaced under a running instance, and tells the cluster which topics the application uses. */
 import type { Admin, TopicDescription } from '@ottla/admin';
-import { messageOf } from '@ottla/base';
-import { detach, OttlaClientError, RequestFailedError } from '@ottla/client-core';
+import { messageOf, waitAtMost } from '@ottla/base';
+import { RequestFailedError, unlessTopicMissing } from '@ottla/client-core';
 import { hasNewMatch } from '../graph/patterns.ts';
 import { lastDeclarationMsMax } from '../limits.ts';
 import { lostOutputText } from './changed-topics.ts';
@@ -65,15 +65,7 @@ export class OutputWatch {
   async finish(): Promise<void> {
     const { plan, platform } = this.#parts;
     if (this.#isDeclared && [...plan.outputs()].every((name) => this.#topicIds.has(name))) return;
-    await new Promise<void>((resolve) => {
-      const timer = platform.timers.after(lastDeclarationMsMax, resolve);
-      detach(
-        platform.timers,
-        this.check()
-          .then(() => timer.cancel())
-          .then(resolve),
-      );
-    });
+    await waitAtMost(platform.timers, lastDeclarationMsMax, this.check());
   }
 
   #declare(): Promise<boolean> {
@@ -90,14 +82,6 @@ export class OutputWatch {
 }
 
 /** Undefined if one of the topics does not exist. */
-async function describeIfPresent(
-  admin: Admin,
-  names: readonly string[],
-): Promise<readonly TopicDescription[] | undefined> {
-  try {
-    return await admin.describeTopics(names, { sizes: false });
-  } catch (thrown) {
-    if (thrown instanceof OttlaClientError && thrown.kafkaError === 'UNKNOWN_TOPIC_OR_PARTITION') return undefined;
-    throw thrown;
-  }
+function describeIfPresent(admin: Admin, names: readonly string[]): Promise<readonly TopicDescription[] | undefined> {
+  return admin.describeTopics(names, { sizes: false }).catch(unlessTopicMissing);
 }
