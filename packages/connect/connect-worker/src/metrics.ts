@@ -23,11 +23,9 @@ export function connectMetrics(metrics: Metrics): ConnectMetrics {
   const tasks: ConnectMetrics['tasks'] = new Set();
   const help = 'Tasks on this worker, by state.';
   metrics.reading({ name: 'ottla_connect_tasks', help, labels: ['connector', 'state'] }, (report) => {
-    for (const connector of new Set([...tasks].map((task) => task.connector))) {
-      const states = [...tasks].filter((task) => task.connector === connector).map(({ status }) => status.state);
-      for (const state of new Set(states))
-        report(states.filter((one) => one === state).length, connector, state.toLowerCase());
-    }
+    for (const [connector, own] of Map.groupBy(tasks, (task) => task.connector))
+      for (const [state, { length }] of Map.groupBy(own, ({ status }) => status.state))
+        report(length, connector, state.toLowerCase());
   });
   metrics.reading(
     {

@@ -84,14 +84,7 @@ export function scaleOf({ type, name, parameters }: Schema): number | undefined 
 /** Computes a result once for each schema. */
 export function bySchema<Key extends object, Result>(compute: (schema: Key) => Result): (schema: Key) => Result {
   const results = new WeakMap<Key, Result>();
-  return (schema) => {
-    let result = results.get(schema);
-    if (result === undefined) {
-      result = compute(schema);
-      results.set(schema, result);
-    }
-    return result;
-  };
+  return (schema) => results.getOrInsertComputed(schema, compute);
 }
 
 /** Adds an entry to a bounded cache, and returns the value. */

@@ -69,19 +69,15 @@ export class Vault {
   }
 
   async #readClusterKey(): Promise<string | undefined> {
-    const key = await this.#explained(this.#coordination.get(this.#path));
-    return key && textOf(key);
-  }
-
-  /** Rewords an authorization error, because it is the worker's own user that lacks the right, and not the caller. */
-  #explained<Result>(call: Promise<Result>): Promise<Result> {
-    return call.catch((cause: unknown) => {
+    const key = await this.#coordination.get(this.#path).catch((cause: unknown) => {
       if (!isUnauthorized(cause)) throw cause;
+      // It is the worker's own user that lacks the right, and not the caller.
       throw new ConnectConfigError(
         `An earlier version has stored the key of these secrets in the cluster, so the worker's user needs read on the key ${this.#path}.`,
         { cause },
       );
     });
+    return key && textOf(key);
   }
 }
 

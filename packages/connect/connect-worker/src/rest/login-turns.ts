@@ -28,10 +28,9 @@ export class LoginTurns {
   }
 
   async inTurn<Result>(address: string, user: string, check: () => Promise<Result>): Promise<Result> {
-    const users = this.#queues.get(address) ?? new Map<string, Queue>();
-    const queue = users.get(user) ?? { checks: new SerialQueue(), count: 0 };
+    const users = this.#queues.getOrInsert(address, new Map());
+    const queue = users.getOrInsert(user, { checks: new SerialQueue(), count: 0 });
     queue.count += 1;
-    this.#queues.set(address, users.set(user, queue));
     try {
       return await queue.checks.run(check);
     } finally {

@@ -69,19 +69,9 @@ async function offsetsOf<Read extends ReadPartition>(
   if (partitions.length === 0) return new Map();
   const topicPartitions = partitions.map(({ topic, partition }) => ({ topic, partition }));
   const asked = run.spec.runtime.admin.listOffsetsEach(topicPartitions, at, topicCheckMs);
+  const offsets = new Map<Read, number>();
   // Errors are ignored here, because the consumer meets and reports them too.
-  const offsets = await Promise.all(
-    asked.map((response) =>
-      response.then(
-        ({ offset }) => offset,
-        () => undefined,
-      ),
-    ),
-  );
-  return new Map(
-    partitions.flatMap((one, index) => {
-      const offset = offsets[index];
-      return offset === undefined ? [] : [[one, offset] as const];
-    }),
-  );
+  for (const [index, outcome] of (await Promise.allSettled(asked)).entries())
+    if (outcome.status === 'fulfilled') offsets.set(partitions[index] as Read, outcome.value.offset);
+  return offsets;
 }

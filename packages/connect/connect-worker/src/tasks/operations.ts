@@ -6,6 +6,7 @@ import {
   type Finding,
   type PluginContext,
   type SourcePosition,
+  type TopicPartition,
 } from '@ottla/connect';
 import type { OffsetToCommit } from '@ottla/consumer';
 import type { Pipeline } from '../config/pipeline.ts';
@@ -96,10 +97,6 @@ export async function alterOffsets(
 ): Promise<void> {
   const { plugin, config } = pipeline;
   const positions = new Positions(runtime, pipeline.name);
-  const ask = (call: (context: PluginContext) => unknown): Promise<unknown> =>
-    withContext(runtime, pipeline, async (context) => call(context)).catch((error: unknown) => {
-      throw new ConnectConfigError(traceOf(error, pipeline));
-    });
   if (plugin.kind === 'source') {
     await positions.createTopic();
     await positions.fence(pipeline.taskCount);
@@ -107,7 +104,7 @@ export async function alterOffsets(
   const all = changes ?? (await readOffsets(runtime, pipeline)).map(({ partition }) => ({ partition, offset: null }));
   await rejectInDrill(runtime, pipeline, ConnectConfigError);
   if (plugin.kind === 'source') {
-    await ask((context) => plugin.alterOffsets?.(config, all, context));
+    await askPlugin(runtime, pipeline, (context) => plugin.alterOffsets?.(config, all, context));
     const records = all.map((one) => positions.recordOf(one));
     if (changes === undefined)
       for (const topic of (await positions.readWithTopics()).topics.keys())
@@ -122,7 +119,8 @@ export async function alterOffsets(
   if ((described?.members.length ?? 0) > 0)
     throw new ConnectConfigError(`The group ${group} still has members. Stop them, or wait for their session timeout.`);
   const scope = await offsetScopeOf(runtime, pipeline);
-  await ask((context) => plugin.alterOffsets?.(config, changes === undefined ? [] : offsets, { ...context, ...scope }));
+  const changed = changes === undefined ? [] : offsets;
+  await askPlugin(runtime, pipeline, (context) => plugin.alterOffsets?.(config, changed, { ...context, ...scope }));
   const topics = changes && offsets.map(({ topic }) => topic);
   for (const folder of ['lives', 'rebuilds'])
     await deleteKeys(runtime.coordination, keyPathOf(runtime.group, folder, pipeline.name, ''), topics);
@@ -145,18 +143,17 @@ export async function dropSlot(runtime: Runtime, pipeline: Pipeline): Promise<vo
   const { plugin, config } = pipeline;
   if (plugin.kind !== 'source') return;
   await rejectInDrill(runtime, pipeline, ConnectConfigError);
-  await withContext(runtime, pipeline, async (context) => plugin.slot?.drop(config, context)).catch(
-    (error: unknown) => {
-      throw new ConnectConfigError(traceOf(error, pipeline));
-    },
-  );
+  await askPlugin(runtime, pipeline, (context) => plugin.slot?.drop(config, context));
 }
 
-function sinkOffsetOf({ partition, offset }: SourcePosition): {
-  topic: string;
-  partition: number;
-  offset: number | null;
-} {
+/** A failure of the call is a `ConnectConfigError`. */
+function askPlugin(runtime: Runtime, pipeline: Pipeline, call: (context: PluginContext) => unknown): Promise<unknown> {
+  return withContext(runtime, pipeline, async (context) => call(context)).catch((error: unknown) => {
+    throw new ConnectConfigError(traceOf(error, pipeline));
+  });
+}
+
+function sinkOffsetOf({ partition, offset }: SourcePosition): TopicPartition & { offset: number | null } {
   const whole = (value: unknown): number => {
     if ((typeof value === 'number' || typeof value === 'string') && /^\d{1,15}$/.test(String(value)))
       return Number(value);

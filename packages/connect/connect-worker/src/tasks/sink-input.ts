@@ -1,5 +1,5 @@
 /** The records between the consumer and a sink. It merges partitions for a sink that needs the order of keys, and pauses postponed topics. */
-import { messageOf, partitionOfKey } from '@ottla/base';
+import { messageOf, partitionOfKey, waitAtMost } from '@ottla/base';
 import { type PartitionOffset, type TopicPartition, warn } from '@ottla/connect';
 import type { Consumer } from '@ottla/consumer';
 import { mergeEndsAgeMsMax, mergeEndsWaitMsMax, partitionFetchBytesMin, postponedMsMax } from '../limits.ts';
@@ -182,13 +182,7 @@ export class SinkInput {
           !isAsking && (merge.needsEnds || this.#nowMs - askedAtMs > mergeEndsAgeMsMax),
       )
       .map(([topic, input]) => this.#askForEnds(topic, input));
-    if (requests.length === 0) return;
-    await new Promise<void>((resolve) => {
-      const timer = this.#run.context.timers.after(mergeEndsWaitMsMax, resolve);
-      void Promise.all(requests)
-        .then(() => timer.cancel())
-        .then(resolve);
-    });
+    if (requests.length > 0) await waitAtMost(this.#run.context.timers, mergeEndsWaitMsMax, Promise.all(requests));
   }
 
   async #askForEnds(topic: string, input: TopicInput): Promise<void> {

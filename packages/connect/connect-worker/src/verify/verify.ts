@@ -17,6 +17,7 @@ import { transformed } from '../tasks/snapshots.ts';
 import { Stages, type StoredRecord } from '../tasks/stages.ts';
 import { codeOf, TaskRun, traceOf } from '../tasks/task-run.ts';
 import { offsetsOf, TopicReader } from '../tasks/topic-reader.ts';
+import { readsTopic } from '../tasks/topics.ts';
 import { Comparison, type Difference } from './comparison.ts';
 import { rowOfEvent } from './event-rows.ts';
 
@@ -136,10 +137,8 @@ class Verification {
     const { runtime, pipeline } = this.#run.spec;
     if (plugin.compare === undefined)
       throw new ConnectConfigError(`${plugin.name} cannot read its data for a comparison.`);
-    const { topics, 'topics.regex': regex = '' } = pipeline.common;
-    const pattern = new RegExp(`^(?:${regex})$`);
-    for (const { name } of await runtime.admin.listTopics())
-      if (topics.includes(name) || pattern.test(name)) this.#topics.add(name);
+    const { topics } = pipeline.common;
+    for (const { name } of await runtime.admin.listTopics()) if (readsTopic(pipeline, name)) this.#topics.add(name);
     for (const topic of topics) if (!this.#topics.has(topic)) this.#note(`The topic ${topic} does not exist.`);
     if (topics.length + this.#topics.size === 0) this.#note('No topic matches topics.regex.');
     const behind = await this.#untilWritten();
@@ -222,14 +221,8 @@ class Verification {
         notes.push(
           `${topic} has deleted its first records, so rows that have not changed since are only in the table.`,
         );
-    return {
-      rows: this.#counts.rows,
-      records: this.#counts.records,
-      count,
-      uncompared: this.#counts.uncompared,
-      differences: listed,
-      notes,
-    };
+    const { rows, records, uncompared } = this.#counts;
+    return { rows, records, count, uncompared, differences: listed, notes };
   }
 
   #setStartOffsets(offsets: readonly PartitionOffset[]): void {

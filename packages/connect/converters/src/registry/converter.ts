@@ -33,7 +33,7 @@ export interface RegistrySettings {
   readonly subjectStrategy: 'topic' | 'record' | 'topic-record';
 }
 
-type Format = { readonly type: 'AVRO' | 'PROTOBUF' } | ({ readonly type: 'JSON' } & JsonSchemaOptions);
+export type Format = { readonly type: 'AVRO' | 'PROTOBUF' } | ({ readonly type: 'JSON' } & JsonSchemaOptions);
 
 type Decode = (bytes: Uint8Array, header: Uint8Array | undefined) => SchemaAndValue;
 

@@ -2,11 +2,12 @@
 import {
   type ConfigOf,
   type ConfigProblem,
+  type Converter,
   type ConverterContext,
   type ConverterPlugin,
   defineConverter,
 } from '@ottla/connect';
-import type { RegistrySettings } from './converter.ts';
+import type { Format, RegistrySettings } from './converter.ts';
 
 const strategies = { TopicName: 'topic', RecordName: 'record', TopicRecordName: 'topic-record' } as const;
 
@@ -47,6 +48,8 @@ const strategyOf = (text: string): RegistrySettings['subjectStrategy'] | undefin
   Object.entries(strategies).find(([name]) => text.split('.').at(-1) === `${name}Strategy`)?.[1];
 
 const common = {
+  settings: shared,
+  validate,
   check: async (config: object, context: ConverterContext) =>
     (await import('./converter.ts')).checkRegistry(settingsOf(config as ConfigOf<typeof shared>), context),
   ignored: [
@@ -65,6 +68,10 @@ const common = {
     'latest.compatibility.strict': ['false'],
   },
 };
+
+async function create(format: Format, config: ConfigOf<typeof shared>, context: ConverterContext): Promise<Converter> {
+  return (await import('./converter.ts')).registryConverter(format, settingsOf(config), context);
+}
 
 function validate(config: ConfigOf<typeof shared>): ConfigProblem[] {
   const setting = 'subject.name.strategy';
@@ -88,20 +95,14 @@ export const registryConverters: readonly ConverterPlugin[] = [
     name: 'avro',
     doc: 'Avro, with the schema in a registry. Characters that Avro does not allow in names become `_`.',
     classNames: ['io.confluent.connect.avro.AvroConverter'],
-    settings: shared,
-    validate,
-    create: async (config, context) =>
-      (await import('./converter.ts')).registryConverter({ type: 'AVRO' }, settingsOf(config), context),
+    create: (config, context) => create({ type: 'AVRO' }, config, context),
   }),
   defineConverter({
     ...common,
     name: 'protobuf',
     doc: 'Protobuf, with the schema in a registry. Fields keep the field numbers that are already registered under the subject.',
     classNames: ['io.confluent.connect.protobuf.ProtobufConverter'],
-    settings: shared,
-    validate,
-    create: async (config, context) =>
-      (await import('./converter.ts')).registryConverter({ type: 'PROTOBUF' }, settingsOf(config), context),
+    create: (config, context) => create({ type: 'PROTOBUF' }, config, context),
   }),
   defineConverter({
     ...common,
@@ -144,11 +145,7 @@ export const registryConverters: readonly ConverterPlugin[] = [
         hasNonFinite: config['nonfinite.format'] === 'string',
         isOpen: config['object.additional.properties'],
       };
-      return (await import('./converter.ts')).registryConverter(
-        { type: 'JSON', ...options },
-        settingsOf(config),
-        context,
-      );
+      return create({ type: 'JSON', ...options }, config, context);
     },
   }),
 ];

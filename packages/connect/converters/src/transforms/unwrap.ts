@@ -5,6 +5,7 @@ import {
   DataError,
   defineTransform,
   type Field,
+  fieldSchemaOf,
   getField,
   type Header,
   type Schema,
@@ -213,10 +214,9 @@ function structWith(field: string): string | undefined {
 }
 
 function addedFields(references: readonly Reference[], envelope: Schema): Field[] {
-  const find = (outer: Schema | undefined, name: string | undefined): Schema | undefined =>
-    outer?.type === 'struct' ? outer.fields.find((one) => one.name === name)?.schema : undefined;
   return references.flatMap(({ struct, field, name }) => {
-    const schema = find(find(envelope, struct), field) ?? find(envelope, field);
+    const parent = struct === undefined ? undefined : fieldSchemaOf(envelope, struct);
+    const schema = fieldSchemaOf(parent, field) ?? fieldSchemaOf(envelope, field);
     return schema === undefined ? [] : [{ name, schema: { ...schema, optional: true, default: undefined } }];
   });
 }
