@@ -62,7 +62,20 @@ test('a replication factor above the brokers that can get replicas is a problem'
   expect(found([three, three, three])).toEqual([]);
   expect(found([three, {}, { 'cordoned.log.dirs': '*' }])).toEqual([
     'problem: default.replication.factor=3 on node 1, with 2 brokers for replicas: no topic can be created with the defaults',
+    expect.stringContaining('warning: cordons leave 2 brokers'),
   ]);
+});
+
+test('a cordon is reported if it leaves too few brokers for the three replicas of a new topic (FAULT-913)', () => {
+  const cordoned = { 'cordoned.log.dirs': '*' };
+  const two = { 'default.replication.factor': '2' };
+
+  expect(found([{}, {}, cordoned])).toEqual([
+    'warning: cordons leave 2 brokers for replicas: without default.replication.factor, no topic can be created with the defaults',
+  ]);
+  expect(found([{}, {}, {}, cordoned])).toEqual([]);
+  expect(found([{}, cordoned])).toEqual([]);
+  expect(found([two, two, { ...two, ...cordoned }])).toEqual([]);
 });
 
 test('the replication factor of an internal topic matters only until the topic exists', () => {

@@ -46,6 +46,7 @@ export function checkReplication(
   const replicas = [...checkGrowth(growing, configs), ...checkSingleReplicas(brokers, settled)];
   const settings = [
     ...checkFactors(brokers, topics, configs),
+    ...checkCordons(brokers, new Set(registered.map(({ id, hostId }) => hostId ?? id)).size, configs),
     ...checkMinInsync(brokers, settled, configs),
     ...checkSingleCopies(topics, configs),
     ...checkBatchSizes(topics, configs),
@@ -133,6 +134,16 @@ function checkFactors(
           return { level: 'problem', check: 'settings', node: undefined, found, remedy } as const;
         }),
     );
+}
+
+/** Without `default.replication.factor`, three hosts mean three replicas, also if one is cordoned. A 1 that was set looks like the default. */
+function checkCordons({ usable, unit }: Capacity, hosts: number, configs: BrokerConfigs): readonly Finding[] {
+  const name = 'default.replication.factor';
+  if (hosts < replicatingHostsMin || usable >= replicatingHostsMin) return [];
+  if (!valuesOf(name, configs).some(({ value }) => value === 1)) return [];
+  const found = `cordons leave ${counted(usable, unit)} for replicas: without ${name}, no topic can be created with the defaults`;
+  const remedy = `add ${unit}s, remove the cordoned ones from the cluster, or unset cordoned.log.dirs of a broker`;
+  return [warning('settings', found, remedy)];
 }
 
 /** A partition commits with all its replicas if it has fewer than the config demands. */
