@@ -16,7 +16,7 @@ export const ordinaryFrameShareOfMemory = 0.45;
 /** Bytes from which a frame counts as large. */
 export const largeFrameBytesMin: number = 2 * 1024 * 1024;
 
-/** The share of the request memory for gRPC requests above 64 KiB that are still arriving. Above it, such requests wait. */
+/** The share of the request memory for gRPC requests that are still arriving, if they exceed 64 KiB (`Produce`) or 2 MiB (other methods). Above it, such requests wait. */
 export const arrivalShareOfMemory: number = 1 / 4;
 /** Requests that always fit into that share. A larger one counts only in part, so that it does not block all others while it arrives. */
 export const arrivalsAtOnceMin = 4;

@@ -64,7 +64,7 @@ export const uploadPeriodMs = 2_000;
 /** With less, a connection gets the smallest window. That window has as many bytes, so the next burst enlarges it after one round trip. */
 export const busyUploadBytesMin = 65_536;
 
-/** Bytes of the largest request that is read without a reservation. A larger one waits until the server has memory for it. */
+/** Bytes of the largest pooled request that is read without a reservation. A larger one waits until the server has memory for it. */
 export const unreservedRequestBytesMax = 65_536;
 
 /** Milliseconds in which a request with a reservation must grow by `reservedProgressBytesMin`. */

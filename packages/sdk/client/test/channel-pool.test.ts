@@ -17,10 +17,6 @@ const echo = methodOf('Echo');
 const unread = methodOf('Unread');
 const ignore = (): void => undefined;
 const ignoring = { message: ignore, drained: ignore, ended: ignore, failed: ignore };
-const grantAtOnce = (_bytes: number, granted: () => void): (() => void) => {
-  granted();
-  return ignore;
-};
 const mebibyte = new Uint8Array(2 ** 20);
 const address = { host: '127.0.0.1', messageBytesMax: 2 ** 22 };
 
@@ -44,7 +40,7 @@ beforeEach(async () => {
       streamsPerConnectionMax: 100,
       connectionsMax: 100,
       healthAndReflection: false,
-      uploadMemory: { windowBytesMax: Infinity, reserve: grantAtOnce },
+      uploadMemory: { windowBytesMax: Infinity, reserve: () => expect.unreachable() },
     },
     [
       serve(echo, (stream, { peer }) => {

@@ -7,7 +7,7 @@
 import type { Http2Stream } from 'node:http2';
 import type { ServerInterceptor } from '@grpc/grpc-js';
 import { type BufferPool, type BufferRef, pooledBytesMin } from '@ottla/base';
-import { unreservedRequestBytesMax } from '../limits.ts';
+import { serverStreamWindowBytes, unreservedRequestBytesMax } from '../limits.ts';
 import { type Reserving, ReservingDecoder } from './reserved-requests.ts';
 import { SocketReads } from './socket-reads.ts';
 
@@ -23,7 +23,8 @@ export interface LibraryCall {
 
 /**
  * Lets the methods at `paths` read their messages into pooled memory. `bufferRefs` receives the references. With `reserving`, the large
- * requests of all methods wait for memory. A call that is limited to small requests, as those of the health service are, needs none.
+ * requests of all methods wait for memory. Those of the other methods do so only above their window, which the call can fill anyway:
+ * a job's result of 70 kB must not wait behind 1,000 producers, because the renewals of its worker's locks follow on the same stream.
  */
 export function poolRequests(
   buffers: BufferPool | undefined,
@@ -33,10 +34,11 @@ export function poolRequests(
 ): ServerInterceptor {
   const interceptor = ({ path }: { readonly path: string }, call: LibraryCall): LibraryCall => {
     const pool = paths.has(path) ? buffers : undefined;
-    const reserves = reserving !== undefined && call.maxReceiveMessageSize > unreservedRequestBytesMax;
+    const freeBytesMax = paths.has(path) ? unreservedRequestBytesMax : serverStreamWindowBytes;
+    const reserves = reserving !== undefined && call.maxReceiveMessageSize > freeBytesMax;
     if ((pool === undefined && !reserves) || !hasTestedShape(call)) return call;
     const decoder = new PooledDecoder(pool, bufferRefs, call.maxReceiveMessageSize);
-    call.decoder = reserves ? new ReservingDecoder(decoder, call.stream, reserving) : decoder;
+    call.decoder = reserves ? new ReservingDecoder(decoder, call.stream, reserving, freeBytesMax) : decoder;
     return call;
   };
   return interceptor as unknown as ServerInterceptor;

@@ -8,12 +8,7 @@
  */
 import type { Http2Stream } from 'node:http2';
 import type { RpcUploadMemory, Timer, Timers } from '@ottla/base';
-import {
-  reservationCheckMs,
-  reservationChecksMax,
-  reservedProgressBytesMin,
-  unreservedRequestBytesMax,
-} from '../limits.ts';
+import { reservationCheckMs, reservationChecksMax, reservedProgressBytesMin } from '../limits.ts';
 
 export interface Reserving {
   readonly memory: Pick<RpcUploadMemory, 'reserve'>;
@@ -30,16 +25,19 @@ export class ReservingDecoder {
   readonly #decoder: Decoder;
   readonly #stream: Http2Stream;
   readonly #reserving: Reserving;
+  readonly #freeBytesMax: number;
   #state: 'free' | 'waiting' | 'reserved' | 'expired' = 'free';
   /** Defined while it is waiting or reserved. */
   #release: (() => void) | undefined;
   #check: Timer | undefined;
   #bytesSinceCheck = 0;
 
-  constructor(decoder: Decoder, stream: Http2Stream, reserving: Reserving) {
+  /** Requests up to `freeBytesMax` need no reservation. */
+  constructor(decoder: Decoder, stream: Http2Stream, reserving: Reserving, freeBytesMax: number) {
     this.#decoder = decoder;
     this.#stream = stream;
     this.#reserving = reserving;
+    this.#freeBytesMax = freeBytesMax;
     stream.once('close', () => this.#giveBack('free'));
   }
 
@@ -58,7 +56,7 @@ export class ReservingDecoder {
   }
 
   #reserve(messageBytes: number): void {
-    if (messageBytes <= unreservedRequestBytesMax) return;
+    if (messageBytes <= this.#freeBytesMax) return;
     this.#state = 'waiting';
     this.#release = this.#reserving.memory.reserve(messageBytes, () => {
       this.#state = 'reserved';

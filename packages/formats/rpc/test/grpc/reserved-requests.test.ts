@@ -4,7 +4,12 @@ import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } f
 import { BufferPool, type MessageCodec, type RpcMethod, type RpcStream, serve, type Timers } from '@ottla/base';
 import { expect, onTestFinished, test } from 'vitest';
 import { createGrpcNetwork } from '../../src/index.ts';
-import { reservationCheckMs, reservedProgressBytesMin, unreservedRequestBytesMax } from '../../src/limits.ts';
+import {
+  reservationCheckMs,
+  reservedProgressBytesMin,
+  serverStreamWindowBytes,
+  unreservedRequestBytesMax,
+} from '../../src/limits.ts';
 import { clock, timers } from '../real-ports.ts';
 
 const bytes: MessageCodec<Uint8Array> = { encode: (message) => message, decode: (encoded) => encoded };
@@ -66,7 +71,7 @@ async function served(
     }),
     { borrowsRequests },
   );
-  const limits = { messageBytesMax: 2 ** 20, connectionsMax: 1, streamsPerConnectionMax: 1 };
+  const limits = { messageBytesMax: 2 ** 22, connectionsMax: 1, streamsPerConnectionMax: 1 };
   const listener = await createGrpcNetwork({ clock, timers: steered, buffers: new BufferPool() }).listen(
     {
       host: '127.0.0.1',
@@ -112,15 +117,16 @@ test('a large request and those behind it are read only when its memory is grant
   expect([reservations.length, reservations[0]!.releases, expiries.size]).toEqual([1, 1, 0]);
 });
 
-test('a method that does not borrow its requests waits for memory too', async () => {
-  const { reservations, received, send } = await served(undefined, false);
+test('a method that does not borrow its requests waits for memory only if one exceeds its window', async () => {
+  const { call, reservations, received } = await served(undefined, false);
+  const huge = serverStreamWindowBytes;
 
-  await send(frameOf(large));
+  call.write(Buffer.concat([frameOf(large), frameOf(huge)]));
 
-  await expect.poll(() => reservations).toMatchObject([{ bytes: large + 5, releases: 0 }]);
-  expect(received).toEqual([]);
+  await expect.poll(() => reservations).toMatchObject([{ bytes: huge + 5, releases: 0 }]);
+  expect(received).toEqual([large]);
   reservations[0]!.grant();
-  await expect.poll(() => [received, reservations[0]!.releases]).toEqual([[large], 1]);
+  await expect.poll(() => [received, reservations[0]!.releases]).toEqual([[large, huge], 1]);
 });
 
 test('a call that its handler has paused reserves nothing for its next request', async () => {
