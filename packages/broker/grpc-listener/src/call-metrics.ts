@@ -49,9 +49,12 @@ export class CallMetrics {
   }
 }
 
-/** The size of keys and values in bytes. */
+/** The size of keys, values and headers in bytes. */
 export function payloadBytes(records: readonly PublishRecord[]): number {
   let bytes = 0;
-  for (const { key, value } of records) bytes += (key?.length ?? 0) + (value?.length ?? 0);
+  for (const { key, value, headers } of records) {
+    bytes += (key?.length ?? 0) + (value?.length ?? 0);
+    for (const header of headers) bytes += header.key.length + (header.value?.length ?? 0);
+  }
   return bytes;
 }

@@ -100,10 +100,5 @@ class PublishServer implements RequestServer<PublishRequest> {
 
 /** The approximate size of the records in memory. */
 export function bytesOf(records: readonly PublishRecord[]): number {
-  let bytes = 0;
-  for (const { key, value, headers } of records) {
-    bytes += 128 + (key?.length ?? 0) + (value?.length ?? 0);
-    for (const header of headers) bytes += 2 + header.key.length + (header.value?.length ?? 0);
-  }
-  return bytes;
+  return 128 * records.length + payloadBytes(records);
 }
