@@ -388,7 +388,9 @@ export class Queue<Data = unknown, Key = string | null, Received = Data, Receive
         );
         this.#parts.setUp.checkOpen();
         flagOption('validateOnly', validateOnly);
-        return this.#parts.withJobs(() => requeue(this.#parts, validateOnly, signal));
+        const { admin, jobs, platform, name, group, hasUniqueIds, sender } = this.#parts;
+        const parts = { admin, jobs, platform, name, group, hasUniqueIds, producer: sender.producer };
+        return this.#parts.withJobs(() => requeue(parts, validateOnly, signal));
       },
     );
   }

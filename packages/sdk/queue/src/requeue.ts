@@ -5,6 +5,7 @@
 import type { JobAdmin, JobDescription } from '@ottla/admin';
 import { type Clock, counted, type JobPosition, jobIdOf, parseJobId, type TopicLife } from '@ottla/base';
 import { RequestFailedError } from '@ottla/client-core';
+import type { Producer } from '@ottla/producer';
 import { requeuedJobs, requeueMarginMs } from './limits.ts';
 import type { QueueParts } from './queue-parts.ts';
 import { idHeaders, jobHeaders } from './records/job-headers.ts';
@@ -18,7 +19,10 @@ export interface RequeuedJob {
   readonly keptBecause?: string | undefined;
 }
 
-type RequeueParts = Pick<QueueParts, 'admin' | 'jobs' | 'sender' | 'platform' | 'name' | 'group' | 'hasUniqueIds'>;
+interface RequeueParts extends Pick<QueueParts, 'admin' | 'jobs' | 'platform' | 'name' | 'group' | 'hasUniqueIds'> {
+  /** Taken when the call begins. One that is created later could outlive the queue's `close`. */
+  readonly producer: Producer;
+}
 
 const positionOf = (id: string): JobPosition => parseJobId(id) as JobPosition;
 const dueSoon = 'it is due soon, and then frees the disk by itself';
@@ -158,7 +162,7 @@ async function* listed(
 }
 
 async function move(
-  { jobs, sender, platform: { clock }, name: topic, hasUniqueIds }: RequeueParts,
+  { jobs, producer, platform: { clock }, name: topic, hasUniqueIds }: RequeueParts,
   life: TopicLife,
   id: string,
 ): Promise<RequeuedJob> {
@@ -174,7 +178,7 @@ async function move(
     .map(({ key, value }) => [key, value] as const);
   headers.push([jobHeaders.dueMs, Buffer.from(String(until.getTime()))]);
   headers.push([jobHeaders.copyOf, Buffer.from(`${jobIdOf(life, partition, offset, true)} ${until.getTime()}`)]);
-  const sent = await sender.producer.send({ topic, partition, key: record.key, value: record.value, headers });
+  const sent = await producer.send({ topic, partition, key: record.key, value: record.value, headers });
   const newId = jobIdOf(life, partition, sent.offset, hasUniqueIds);
   const copy = await jobs.get(newId, { record: false });
   if (copy === undefined || copy.waitsFor === 'transaction' || copy.waitsFor === 'read')

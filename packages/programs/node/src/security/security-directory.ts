@@ -140,7 +140,9 @@ function subjectsOf({
   });
   const ofClients = clients.map((user): Subject => {
     if (/^\w[\w.@-]{0,63}$/.test(user)) return { name: join('clients', `${user}.pem`), commonName: user, hosts: [] };
-    throw wrong(`the user of a certificate has 1 to 64 letters, digits and . _ @ -, but this one is "${user}"`);
+    throw invalidSettings(
+      `the user of a certificate has 1 to 64 letters, digits and . _ @ -, but this one is "${user}"`,
+    );
   });
   const ofConnect = {
     name: 'connect.pem',
@@ -153,12 +155,12 @@ function subjectsOf({
 function checkedHost(text: string): string {
   const host = text.trim().replace(/^\[(.*)\]$/, '$1');
   if (host === '0.0.0.0' || host === '::')
-    throw wrong(`no client connects to ${host}; give the name or address of the machine`);
+    throw invalidSettings(`no client connects to ${host}; give the name or address of the machine`);
   if (isIP(host) === 4) return host;
   if (isIP(host) === 6 && !host.includes('%')) return new URL(`http://[${host}]`).hostname.slice(1, -1);
   const name = /[:/]/.test(host) ? '' : domainToASCII(host);
   if (name.length <= 253 && /^(\*\.)?[\w-]+(\.[\w-]+)*$/.test(name)) return name;
-  throw wrong(`"${text}" is no host name or IP address; write it without a port, as broker-1.example.com`);
+  throw invalidSettings(`"${text}" is no host name or IP address; write it without a port, as broker-1.example.com`);
 }
 
 /** The first host of each node, on the default port. */
@@ -176,7 +178,7 @@ async function issueFor(
   days = certificateDaysDefault,
 ): Promise<PlannedFile[]> {
   if (!Number.isInteger(days) || days < 1 || days > authorityDays)
-    throw wrong(`a certificate is valid for 1 to ${authorityDays} days, not for ${days}`);
+    throw invalidSettings(`a certificate is valid for 1 to ${authorityDays} days, not for ${days}`);
   const { issueCertificate } = await import('./certificates.ts');
   const { notBefore, notAfter: wanted } = validityOf(days);
   const notAfter = new Date(Math.min(wanted.getTime(), Date.parse(new X509Certificate(authority.certificate).validTo)));
@@ -244,8 +246,4 @@ async function replace(path: string, text: string, mode: number): Promise<void> 
   // Only root may give a file away. For other users the file becomes their own.
   if (before !== undefined) await chown(temporary, before.uid, before.gid).catch(() => undefined);
   await rename(temporary, path);
-}
-
-function wrong(sentence: string): NodeError {
-  return invalidSettings(sentence);
 }

@@ -49,7 +49,7 @@ export class WorkStream {
       ended: () => this.#over(undefined),
       failed: (error: RpcError) => this.#over(error),
     };
-    const metadata = new Map([['ottla-client-id', connection.settings.clientId]]);
+    const metadata = connection.callMetadata;
     this.#stream = connection.channels.to(node.address).open(queuesService.work, handler, { metadata });
     this.#stream.write({ start, recordsMax: 0, outcomes: [], stops: false });
   }
