@@ -37,8 +37,8 @@ export class Reader {
   readonly #options: ReaderOptions;
   readonly #positions = new Map<PartitionKey, number>();
   readonly #highWatermarks = new Map<PartitionKey, number>();
-  /** Partitions whose position is out of range. The error has no valid offset, so `#goToStart` asks for one. */
-  readonly #outOfRange: PartitionKey[] = [];
+  /** Positions that were out of range. The error has no valid offset, so `#goToStart` asks for one. A failed poll leaves them here. */
+  readonly #outOfRange: (readonly [PartitionKey, number])[] = [];
   #assignment = 0;
   #topicIds: ReadonlyMap<string, TopicId> = new Map();
 
@@ -81,7 +81,7 @@ export class Reader {
     }
     let records = 0;
     for (const [leader, requested] of leaders) records += await this.#fetch(leader, requested, form);
-    for (const key of this.#outOfRange.splice(0)) await this.#goToStart(key);
+    for (const [key, position] of this.#outOfRange.splice(0)) await this.#goToStart(key, position);
     return records;
   }
 
@@ -143,13 +143,12 @@ export class Reader {
       if (!this.#options.context.history.isAlive(key)) this.#positions.delete(key);
       return;
     }
-    if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) this.#outOfRange.push(key);
+    if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) this.#outOfRange.push([key, position]);
   }
 
   /** Continues at the first record if the position is before it. Otherwise the range error was wrong, and is recorded. */
-  async #goToStart(key: PartitionKey): Promise<void> {
-    const position = this.#positions.get(key);
-    if (position === undefined) return;
+  async #goToStart(key: PartitionKey, position: number): Promise<void> {
+    if (this.#positions.get(key) !== position) return;
     await this.#options.client.prepare([key]);
     const leader = this.#options.client.leaderOf(key);
     if (leader === undefined) return;
