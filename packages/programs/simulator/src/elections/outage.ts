@@ -145,6 +145,7 @@ export class Outage {
       const counts =
         this.#isProtected &&
         !this.#mayLoseToOlderCopy(victim) &&
+        !this.#mayLoseToDivergedCopy(victim) &&
         victim.isLate !== true &&
         (victim.missedRestore !== true || victim.putBack !== undefined);
       control.report(checkHeld(this.#committedEpochs, epochsOf(logOn(victim, key)), { ...victim, counts, setAside }));
@@ -171,6 +172,19 @@ export class Outage {
     return (
       !this.#options.setup.comparesLogs &&
       this.#victims.some((one) => one.putBack !== undefined && endsInOtherEpoch(one))
+    );
+  }
+
+  /**
+   * A copy may end with a record that its replica truncated later. That looks like a record which was committed in a later epoch, and only
+   * the high watermark of the other replica disproves it. A crash can lose that ("A cloned or reverted directory" in runbook-rare.md).
+   */
+  #mayLoseToDivergedCopy({ end }: Victim): boolean {
+    const committed = this.#committedEpochs;
+    const hasDiverged = ({ held }: Victim): boolean => held.some((epoch, at) => epoch !== (committed[at] ?? epoch));
+    return (
+      (end === 'kill' || end === 'power-loss') &&
+      this.#victims.some((one) => one.putBack !== undefined && hasDiverged(one))
     );
   }
 
