@@ -58,21 +58,31 @@ export async function whyDifferent(primary: PairedSite, standby: PairedSite): Pr
     for (const index of partitions.keys()) {
       const replicas = [...primary.replicas(name, index), ...standby.replicas(name, index)];
       const compactedEnd = Math.max(...replicas.map(({ log }) => log.compactionEndOffset));
-      const texts = new Set(await Promise.all(replicas.map((replica) => textOf(replica, compactedEnd))));
+      const firstOffset = Math.max(compactedEnd, unconfirmedDeletionEnd(primary.replicas(name, index)));
+      const texts = new Set(await Promise.all(replicas.map((replica) => textOf(replica, firstOffset))));
       if (texts.size !== 1 || replicas.length < primary.cluster.brokers.length + standby.cluster.brokers.length)
         return `the ${replicas.length} replicas of ${name}-${index} differ: ${JSON.stringify([...texts])}`;
     }
   return undefined;
 }
 
+/**
+ * A leader may delete the records below 96 and crash before its followers hear of it. It then follows a leader that still starts at 90, as
+ * in Kafka. The client got no confirmation, so the deletion need not reach the other replicas. Returns 0 if no follower is ahead.
+ */
+function unconfirmedDeletionEnd(replicas: readonly Partition[]): number {
+  const leaderStart = replicas.find(({ isLeader }) => isLeader)?.records.startOffset ?? Infinity;
+  return Math.max(0, ...replicas.map(({ records }) => records.startOffset).filter((start) => start > leaderStart));
+}
+
 /** A replica as comparable text. Replicas compact at different times, so it has each key's last value, or the uncompacted records. */
-async function textOf(replica: Partition, compactedEnd: number): Promise<string> {
+async function textOf(replica: Partition, firstOffset: number): Promise<string> {
   const contents = await readContents(replica);
   const records = new Map<string | number, string>();
   for (const offset of contents?.visible ?? []) {
     const value = contents?.values.get(offset) ?? '';
     if (replica.topicName === 'latest') records.set(keyOf(value), `${offset}=${value}`);
-    else if (offset >= compactedEnd) records.set(offset, `${offset}=${value}`);
+    else if (offset >= firstOffset) records.set(offset, `${offset}=${value}`);
   }
   return `${replica.log.endOffset}: ${[...records.values()].sort().join()}`;
 }
