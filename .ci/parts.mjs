@@ -184,8 +184,8 @@ const furtherParts = [
   simulation('keys', '1-30'),
   simulation('transfers', '1-40'),
   simulation('deletion', '1-16'),
-  // FAULT-902, FAULT-903, and two for FAULT-904. In the last one, the twin must read from the bucket.
-  simulation('tiers', '1-16', [32001054, 4035347, 31000008, 32001066, 1571466742]),
+  // FAULT-902, FAULT-903, two for FAULT-904, and FAULT-914. In the last one, the twin must read from the bucket.
+  simulation('tiers', '1-16', [32001054, 4035347, 31000008, 32001066, 2001496971, 1571466742]),
   // FAULT-901 and FAULT-905.
   simulation('mirror', '1-40', [31000273, 1022926709]),
   simulation('standby', '1-10'),

@@ -62,6 +62,8 @@ export interface PartitionTiers {
   readonly whyNoAppends: string | undefined;
   /** Why clients must not write, also if the partition is not tiered: another cluster has replaced this one. */
   readonly whyReplaced: string | undefined;
+  /** Waits until this node knows all committed uploads. Rejects if the metadata has no leader. */
+  learnUploads(): Promise<void>;
   /** Whether the log must get records or their history from the bucket before it takes this role. */
   lacksRecords(role: 'leader' | 'follower'): boolean;
   /** One attempt to get them. Never rejects; after a failure it resolves with a delay. */

@@ -21,10 +21,14 @@ export class LogCatchUp {
     return nextCatchUp({ role, log, pointer, isVerified, acceptedEnd: this.#acceptedEnd }, context.rules);
   }
 
+  async learnUploads(): Promise<void> {
+    if (!(await this.#partitionArchive.context.metadata.caughtUp())) throw new Error('the metadata has no leader');
+  }
+
   /** One step. The caller asks `next` again afterwards. */
   async run(role: Role): Promise<void> {
     const { context, log, partition } = this.#partitionArchive;
-    if (!(await context.metadata.caughtUp())) throw new Error('the metadata has no leader');
+    await this.learnUploads();
     const step = this.next(role);
     if (step === undefined) return;
     const from = log.endOffset;

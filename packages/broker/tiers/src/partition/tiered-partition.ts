@@ -105,6 +105,10 @@ export class TieredPartition implements PartitionTiers {
     }
   }
 
+  learnUploads(): Promise<void> {
+    return this.#catchUp.learnUploads();
+  }
+
   lacksRecords(role: 'leader' | 'follower'): boolean {
     return this.#catchUp.next(role) !== undefined;
   }

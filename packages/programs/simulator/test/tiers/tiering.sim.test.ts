@@ -204,6 +204,39 @@ test('a replica that was away copies only the local part, and has the producers 
   ]).toEqual([46, 0, 39, 0]);
 });
 
+test('FAULT-914: a replica that reaches its leader before the metadata still takes the epochs and producers', async () => {
+  const world = await TieredCluster.started();
+  await world.create('t', tiered, 3);
+  const metadataLeader = world.cluster.members[0]!;
+  await world.settle(world.node.metadata.quorum.transferLeadership(metadataLeader.id));
+  const index = [0, 1, 2].find((one) => world.leader('t', one).state.leader !== metadataLeader.id)!;
+  const leader = world.leader('t', index);
+  const away = world.cluster.members.find(({ id }) => id !== metadataLeader.id && id !== leader.state.leader)!;
+  const linksTo = (host: string): [string, string][] => [
+    [away.host, host],
+    [host, away.host],
+  ];
+  const healReplication = world.cluster.stall(linksTo(`n${leader.state.leader}`));
+  const healMetadata = world.cluster.stall(linksTo(metadataLeader.host));
+  // Until its stream has broken, the batches would only wait in the network.
+  await world.pass(10_000);
+  await world.write('t', 5, { index, producerId: 7 });
+  world.end('t', 7, 'commit', index);
+  await world.until(() => leader.log.startOffset === 6);
+
+  healReplication();
+  await world.pass(10_000);
+  await world.write('t', 1, { index });
+  await world.pass(100);
+  healMetadata();
+
+  await world.until(() => world.leader('t', index).state.isr.length === 3);
+  const histories = world
+    .replicas('t', index)
+    .map(({ log }) => [log.epochOfOffset(0 as Offset), log.producers.describeOne(7)?.lastSequence]);
+  expect(histories).toEqual(Array(3).fill([0, 4]));
+});
+
 test('tiering is switched on for an existing topic, and off only with consent', async () => {
   const world = await TieredCluster.started();
   await world.create('t', {});
