@@ -156,7 +156,7 @@ export class HttpSink implements DirectSink {
       // The server has stored some of the records, so the halves of the batch would repeat them.
       if (status === multiStatus)
         throw new ConnectConfigError(
-          `${text}. Some records of the batch may have failed. Set batch.max.size to 1, so that the sink can tell which.`,
+          `${text}. Some records of the batch may have failed. Set batch.max.size to 1, so that the sink can tell which, and errors.tolerance to all if it should go on without them.`,
         );
       const half = Math.ceil(items.length / 2);
       return [items.slice(0, half), items.slice(half)].map((part) => ({ ...batch, items: part }));

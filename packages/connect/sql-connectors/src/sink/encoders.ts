@@ -34,7 +34,7 @@ export function checkedEncoderOf(schema: Schema, column: Column, parts: EncoderP
   if (schema.name === numberTextSchema.name && holdsNumbers(column))
     return () => {
       throw new RangeError(
-        `The column ${column.name} (${column.sqlType}) would store keys such as 1e3 and 1000 as one. Make it a text column. If the keys are meant as numbers, set key.converter to string.`,
+        `The column ${column.name} (${column.sqlType}) would store keys such as 1e3 and 1000 as one. Make it a text column. If the keys are meant as numbers, set key.converter to string, and add a cast transform with part: key and spec: float64.`,
       );
     };
   const inUtc = parts.writer.encoderOf(schema, column);
