@@ -19,6 +19,6 @@ export type NodeErrorCode =
  */
 export class NodeError extends OttlaError<NodeErrorCode> {}
 
-export function invalidSettings(sentence: string, options?: ErrorOptions): NodeError {
+export function invalidSettings(sentence: string, options?: { readonly cause?: unknown }): NodeError {
   return new NodeError('invalidSettings', sentence, options);
 }
