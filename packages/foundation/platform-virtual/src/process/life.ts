@@ -92,7 +92,20 @@ export class Life {
 
   timers(timers: Timers): Timers {
     return {
-      after: (delayMs, fire) => timers.after(delayMs, this.call(fire)),
+      after: (delayMs, fire) => {
+        // A timer that became due during a pause can still be cancelled by an event that waits before it, as in Node.
+        let isCancelled = false;
+        const fireUnlessCancelled = (): void => {
+          if (!isCancelled) fire();
+        };
+        const timer = timers.after(delayMs, this.call(fireUnlessCancelled));
+        return {
+          cancel: () => {
+            isCancelled = true;
+            timer.cancel();
+          },
+        };
+      },
       soon: (task) => {
         timers.soon(this.call(task));
       },
