@@ -61,7 +61,11 @@ export class QueueWorkload implements ClusterExtension {
   /** Starts two clients that add jobs, and three workers. The default clients are kept away from the dead-letter topic. */
   start(clients: Clients, { catalog }: Context): void {
     catalog.hide(`dlq.${topic}`);
-    clients.add(2, 'adder', (name, context) => new Adder(name, context, this.#history, this.#workersLive));
+    clients.add(
+      2,
+      'adder',
+      (name, context) => new Adder(name, context, this.#history, this.#jobOptions, this.#workersLive),
+    );
     const Worker = this.#workersLive ? UnkillableWorker : JobWorker;
     clients.add(3, 'worker', (name, context) => new Worker(name, context, this.#history, this.#jobOptions));
   }
@@ -176,11 +180,18 @@ class Adder extends BaseActor {
   #serial = 0;
   override acknowledged = 0;
 
-  constructor(name: string, context: Context, history: QueueHistory, addsSingleAttempts: boolean) {
+  constructor(
+    name: string,
+    context: Context,
+    history: QueueHistory,
+    options: QueueOptions,
+    addsSingleAttempts: boolean,
+  ) {
     super(name, context);
     this.#addsSingleAttempts = addsSingleAttempts;
     this.#history = history;
-    this.#jobs = queueOf(topic, name, context);
+    // An adder stores its options too, so another `lockDuration` here would replace that of the workers.
+    this.#jobs = queueOf(topic, name, context, options);
     this.#firings = queueOf(firingsTopic, name, context);
   }
 
@@ -212,12 +223,12 @@ class Adder extends BaseActor {
 
 /** A worker that sometimes takes seconds for a job, and fails or rejects a fifth of its attempts. */
 class JobWorker extends BaseActor {
-  readonly #queue: Queue<JobData>;
+  protected readonly queue: Queue<JobData>;
 
   constructor(name: string, context: Context, history: QueueHistory, options: QueueOptions) {
     super(name, context);
-    this.#queue = queueOf(topic, name, context, options);
-    work(this.#queue, name, context, history, async () => {
+    this.queue = queueOf(topic, name, context, options);
+    work(this.queue, name, context, history, async () => {
       const { random } = this;
       await this.pause(random.chance(0.02) ? random.between(1_000, 5_000) : random.between(0, 20));
       if (random.chance(0.2)) throw random.chance(0.15) ? new RejectJobError('rejected') : new Error('failed');
@@ -225,7 +236,7 @@ class JobWorker extends BaseActor {
   }
 
   override closeSdk(timeoutMs: number): Promise<void> {
-    return this.#queue.close(timeoutMs);
+    return this.queue.close(timeoutMs);
   }
 
   step(): Promise<void> {
@@ -237,5 +248,10 @@ class JobWorker extends BaseActor {
 class UnkillableWorker extends JobWorker {
   override kill(): void {
     this.note('continues beside its replacement');
+  }
+
+  /** INV-QUEUE-2 holds while the worker lives. So it stays until a leader could ask it about each job that was lost on its way. */
+  override closeSdk(): Promise<void> {
+    return drain(this.queue, this.context);
   }
 }
