@@ -136,6 +136,19 @@ test('a copy of a job has its fields, and more than 2,000 jobs run at once', asy
   });
 });
 
+test('a process that only adds keeps the stored options, also if it creates the topic (FAULT-915)', async () => {
+  await start();
+  const events: string[] = [];
+  const stored = { name: 'share.delivery.count.limit', operation: 'set', value: '2' } as const;
+  await settle(admin.alterConfigs({ type: 'group', name: 'jobs' }, [stored]));
+
+  await settle(queueOf({ attempts: 4, logger: loggerInto(events) }).add('first'));
+
+  const seen = collect(queueOf(), () => Promise.reject(new Error('no')));
+  await advance(30_000);
+  expect([events, seen]).toEqual([['queue.option.ignored'], ['first#1', 'first#2']]);
+});
+
 test('a process that only adds stores its attempts, or warns if the group has others', async () => {
   await start();
   const events: string[] = [];

@@ -112,7 +112,7 @@ export class SetUp {
       // The group makes the jobs visible to operators before the first worker runs.
       if (isNew) {
         const creating = this.retry(() =>
-          this.#configure(baseConfigs, chosen).then(() => admin.queues.create(group, topic)),
+          this.#configure({ ...baseConfigs, ...chosen }, {}).then(() => admin.queues.create(group, topic)),
         );
         await creating.catch((error: unknown) =>
           platform.logger.info('queue.group.not_created', { group, reason: messageOf(error) }),
