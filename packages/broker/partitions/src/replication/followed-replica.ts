@@ -242,11 +242,11 @@ export class FollowedReplica {
       uncleanEpoch,
     });
     await this.#changeLog(async () => {
+      // If the leader's log starts at 5, the bucket may have the epochs and producers of 0 to 4. Outdated metadata would hide that (FAULT-914).
+      if (isNew && offset > 0) await this.partition.tiers?.learnUploads();
       // In a standby cluster, the leader rolls back on purpose and saves those records itself. Only an out-of-sync replica may have others.
       if (removed !== undefined && !(isInSync && this.partition.mode.kind === 'standby'))
         await this.#link.setAside(this.partition, removed);
-      // If the leader's log starts at 5, the bucket may have the epochs and producers of 0 to 4. Outdated metadata would hide that (FAULT-914).
-      if (isNew && offset > 0) await this.partition.tiers?.learnUploads();
       // Do not truncate after a change of the leader: the next one may have these records, or this replica may be elected because of them.
       if (this.#isClosed) return;
       this.#link.logger.info('replica.truncated', fields);
