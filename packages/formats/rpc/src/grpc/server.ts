@@ -50,6 +50,7 @@ export async function listenGrpc(
 ): Promise<RpcListener> {
   const bufferRefs: MessageBufferRefs = new WeakMap();
   const pooling = poolingInterceptor(ports, options.uploadMemory, registrations, bufferRefs);
+  // The order matters: `pooling` would replace the decoder that guards a health call, unless its size limit is already low.
   const interceptors = [acceptResponseParts, limitHealthRequests, pooling];
   const server = new Server({ ...settings(options), interceptors });
   const open = new Set<GrpcServerStream>();
