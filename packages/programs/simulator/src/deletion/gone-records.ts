@@ -23,6 +23,8 @@ interface Watched {
   readonly member: Member;
   readonly logs: KnownLogs;
   archives: MetadataImage['archives'] | undefined;
+  /** Its process has started with the clock behind. `alone`: another node has been out of service since then. */
+  startedBehind?: 'witnessed' | 'alone' | undefined;
 }
 
 export class GoneRecords {
@@ -42,6 +44,7 @@ export class GoneRecords {
 
   /** Called after each event of the simulation. Checks the records that a higher log start or a compaction has just removed. */
   step(): void {
+    for (const watched of this.#nodes) this.#watchClock(watched);
     for (const watched of this.#nodes) this.#checkMetadata(watched);
     for (const { member, logs } of this.#nodes) {
       for (const marks of this.#marks) {
@@ -74,6 +77,22 @@ export class GoneRecords {
       else history.tally.add('gone by compaction');
       ledger.present.delete(offset);
     }
+  }
+
+  /**
+   * A broker that starts with its clock behind may give records timestamps that are too old, unless two other brokers agree on the time
+   * (docs/reference/clocks.md). Those records can expire early.
+   */
+  #watchClock(watched: Watched): void {
+    const { machine } = watched.member;
+    if (machine.clockSkewMs >= 0) watched.startedBehind = undefined;
+    else if (machine.node === undefined) watched.startedBehind = 'witnessed';
+    else if (
+      watched.startedBehind === 'witnessed' &&
+      this.#nodes.filter(({ member }) => member.machine.node).length < 3
+    )
+      watched.startedBehind = 'alone';
+    if (watched.startedBehind === 'alone') for (const { ledger } of this.#marks) ledger.distrustTimestamps();
   }
 
   #checkMetadata(watched: Watched): void {

@@ -16,6 +16,8 @@ export interface SentRecord {
   offset?: number;
   /** Without a response, it may have arrived after later records. */
   hasResponse?: boolean;
+  /** A broker that could not know the time may have given it a timestamp of any age. */
+  mayLookOld?: boolean;
 }
 
 export class Ledger {
@@ -59,11 +61,17 @@ export class Ledger {
     this.present.set(offset, record);
   }
 
+  /** Marks the records that are on their way, if brokers set their timestamps. */
+  distrustTimestamps(): void {
+    if (this.configs.get('message.timestamp.type') !== 'LogAppendTime') return;
+    for (const record of this.sent) if (record.hasResponse !== true) record.mayLookOld = true;
+  }
+
   /** The reason why the log start may have passed this record; undefined if the record must still exist. */
   reasonToDelete(record: SentRecord, nowMs: number): string | undefined {
     if ((record.offset ?? Infinity) < this.requestedStart) return 'request';
     if (this.isQueue && !this.finished.has(record.value)) return undefined;
-    if (nowMs - record.sentMs + stampErrorMs > this.limit('retention.ms')) return 'age';
+    if (ageMsMax(record, nowMs) > this.limit('retention.ms')) return 'age';
     const laterBytes = this.#possiblyLaterRecords(record).reduce((sum, { bytes }) => sum + bytes, 0);
     return laterBytes >= this.limit('retention.bytes') ? 'size' : undefined;
   }
@@ -71,7 +79,7 @@ export class Ledger {
   /** Whether compaction may have removed this record. */
   mayBeCompacted(record: SentRecord, nowMs: number): boolean {
     if (!this.isCompacted) return false;
-    const ageMs = nowMs - record.sentMs + stampErrorMs;
+    const ageMs = ageMsMax(record, nowMs);
     if (record.value === null && ageMs > this.limit('delete.retention.ms')) return true;
     return (
       ageMs > this.limit('min.compaction.lag.ms') &&
@@ -85,4 +93,8 @@ export class Ledger {
       offset === undefined ? index > own || hasResponse !== true : offset > (record.offset ?? 0),
     );
   }
+}
+
+function ageMsMax({ sentMs, mayLookOld }: SentRecord, nowMs: number): number {
+  return mayLookOld === true ? Number.MAX_VALUE : nowMs - sentMs + stampErrorMs;
 }
