@@ -32,6 +32,7 @@ test('the search leaves out nothing that a real group does', async () => {
   const model = new Model({ members: 3, partitions: 3 });
   await fc.assert(
     fc.property(fc.integer(), (seed) => walk(model, 200, seeded(seed))),
-    { numRuns: 30 },
+    // In these runs, a member that gives up partitions twice reaches the epoch of the target.
+    { numRuns: 30, examples: [[-8181835], [116]] },
   );
 });

@@ -10,7 +10,9 @@ import { removeConsumerMember } from '../../src/groups/consumer/membership.ts';
 import { refreshTarget } from '../../src/groups/consumer/target.ts';
 import { Epoch, fullRequest, renamedMessage } from './client.ts';
 import {
+  type Epochs,
   epochIn,
+  epochsFor,
   type GroupState,
   GroupStates,
   groupIn,
@@ -68,8 +70,8 @@ export class Coordinator {
     const state = this.groups.all[group]!;
     const joins = state.members[member] === 0 && epoch === 0;
     const choices = state.isAssigning || joins ? this.#choicesOf(state, joins ? member : undefined) : [];
-    const handled = (choices.length === 0 ? [this.#renamings.none] : choices).map((choice) =>
-      this.#handle(renamedGroup(state, choice), choice, heartbeat),
+    const handled = (choices.length === 0 ? [this.#renamings.none] : choices).flatMap((choice) =>
+      epochsFor(state, member).map((numbers) => this.#handle(renamedGroup(state, choice), choice, heartbeat, numbers)),
     );
     this.#handled[member]!.set(key, handled);
     return handled;
@@ -95,10 +97,12 @@ export class Coordinator {
     return named;
   }
 
-  #handle(state: GroupState, choice: Renaming, heartbeat: SentHeartbeat): Handled {
-    const group = groupIn(state);
+  #handle(state: GroupState, choice: Renaming, heartbeat: SentHeartbeat, numbers: Epochs): Handled {
+    const group = groupIn(state, numbers);
     const member = choice.members[heartbeat.member]!;
-    const epochs = [0, Epoch.other, Epoch.previous, Epoch.current].map((epoch) => epochIn(state, member, epoch));
+    const epochs = [0, Epoch.other, Epoch.previous, Epoch.current].map((epoch) =>
+      epochIn(state, member, epoch, numbers),
+    );
     const response = ask(this.#heartbeat, turnWith(this.#partitions), group, {
       member,
       epoch: epochs[heartbeat.epoch]!,

@@ -35,14 +35,24 @@ const at = { hasTargetEpoch: 1, isRepeated: 2, state: 3, assigned: 5, revoking: 
 const setAt = (member: number, shift: number): number => (member >> shift) & (setCount - 1);
 const has = (member: number, shift: number): boolean => ((member >> shift) & 1) === 1;
 
-/** The numbers that stand for epochs. A member can also have `earlier + 1`, while it gives up partitions. */
-const epochs = { other: 1, previous: 2, earlier: 4, target: 8, next: 9 } as const;
+/** The numbers that stand for epochs. `next` is that of the next target assignment. */
+export type Epochs = Readonly<Record<'other' | 'previous' | 'earlier' | 'target' | 'next', number>>;
+const farEpochs: Epochs = { other: 1, previous: 2, earlier: 4, target: 8, next: 12 };
+const nearEpochs: Epochs = { ...farEpochs, earlier: 7, next: 9 };
+
+/**
+ * The epochs with which a heartbeat of this member can have different results. A member that must give up partitions twice adds 1 to its
+ * epoch. That takes it from 3 to a target of 4, but not to one of 5.
+ */
+export function epochsFor({ members }: GroupState, member: number): readonly Epochs[] {
+  return ((members[member]! >> at.state) & 3) === MemberState.unrevoked ? [farEpochs, nearEpochs] : [farEpochs];
+}
 
 const setsOf = Array.from({ length: setCount }, (_, set) => [0, 1, 2].filter((partition) => has(set, partition)));
 const partitions = setsOf.map((set): Partitions => new Map(set.length === 0 ? [] : [[topicId, new Set(set)]]));
 const owned = setsOf.map(
   (set): OwnedPartitions =>
-    new Map(set.length === 0 ? [] : [[topicId, new Map(set.map((one) => [one, epochs.other]))]]),
+    new Map(set.length === 0 ? [] : [[topicId, new Map(set.map((one) => [one, farEpochs.other]))]]),
 );
 
 /** Partitions in the form of requests and responses. */
@@ -59,7 +69,7 @@ export function newMember(member: number): ConsumerMember {
 }
 
 /** The real group in this state. */
-export function groupIn({ members, isAssigning }: GroupState): ConsumerGroup {
+export function groupIn({ members, isAssigning }: GroupState, epochs: Epochs = farEpochs): ConsumerGroup {
   const group = new ConsumerGroup('g', 0);
   group.assignmentEpoch = epochs.target;
   group.epoch = isAssigning ? epochs.next : epochs.target;
@@ -109,7 +119,7 @@ export function setOf(of: Iterable<number> = []): number {
 }
 
 /** The epoch in a request, as a number for the real group. */
-export function epochIn({ members }: GroupState, member: number, epoch: number): number {
+export function epochIn({ members }: GroupState, member: number, epoch: number, epochs: Epochs): number {
   const known = members[member]!;
   if (epoch === 0 || epoch === Epoch.other || known === 0) return epoch === 0 ? 0 : epochs.other;
   const current = has(known, at.hasTargetEpoch) ? epochs.target : epochs.earlier;
