@@ -8,7 +8,7 @@ import { archiveOf, type MetadataImage } from '@ottla/metadata-core';
 import { forEachBatch, readRecords } from '@ottla/record-batch';
 import type { Member } from '../cluster/cluster.ts';
 import type { ClusterView } from '../cluster/invariants/cluster-invariant.ts';
-import { KnownLogs } from '../cluster/replicas.ts';
+import { KnownLogs, stateOn } from '../cluster/replicas.ts';
 import type { Context } from '../workload/surroundings.ts';
 import type { Ledger } from './ledger.ts';
 
@@ -92,7 +92,9 @@ export class GoneRecords {
       this.#nodes.filter(({ member }) => member.machine.node).length < 3
     )
       watched.startedBehind = 'alone';
-    if (watched.startedBehind === 'alone') for (const { ledger } of this.#marks) ledger.distrustTimestamps();
+    if (watched.startedBehind !== 'alone') return;
+    for (const { ledger } of this.#marks)
+      if (stateOn(watched.member, ledger.key)?.leader === watched.member.id) ledger.distrustTimestamps();
   }
 
   #checkMetadata(watched: Watched): void {
