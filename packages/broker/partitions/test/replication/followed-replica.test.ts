@@ -1,5 +1,5 @@
 /** A follower that receives the messages of its leader repeatedly or out of order, as after a reconnect. FAULT-59. */
-import { type BrokerId, ErrorCode, type Offset, ThrottledLog } from '@ottla/base';
+import { type BrokerId, ErrorCode, type LeaderEpoch, type Offset, ThrottledLog } from '@ottla/base';
 import { batchOf, other, startTestNode, storedBatches, type TestNode, testPartition } from '@ottla/broker/testing';
 import type { ReplicaSubscription } from '@ottla/rpc';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -19,12 +19,14 @@ beforeEach(async () => {
 afterEach(() => node.stop());
 
 /** The replica, and the replicas that will subscribe again. */
-async function follow(): Promise<{ readonly replica: FollowedReplica; readonly retries: Set<FollowedReplica> }> {
+async function follow(
+  setAside = (): void => undefined,
+): Promise<{ readonly replica: FollowedReplica; readonly retries: Set<FollowedReplica> }> {
   const retries = new Set<FollowedReplica>();
   const { clock } = node.time;
   const replica = new FollowedReplica(await testPartition(node, other), {
     nodeId: 2 as BrokerId,
-    setAside: () => Promise.resolve(),
+    setAside: () => Promise.resolve(setAside()),
     nextId: () => subscriptions.length + 1,
     subscribe: (subscription) => void subscriptions.push(subscription),
     unsubscribe: () => undefined,
@@ -96,6 +98,24 @@ test.each([
   expect(subscriptions.map(({ endOffset }) => endOffset)).toEqual([0, 2]);
   expect(storedBatches(bytes).map(({ baseOffset }) => baseOffset)).toEqual([0, 1, 2]);
   expect(durable.at(-1)).toBe(3);
+});
+
+test.each([
+  ['truncates its log when it has set records aside', 0, 1],
+  ['keeps its records if the leader changes while it sets them aside (FAULT-916)', 1, 2],
+])('a follower %s', async (_, elections, endOffset) => {
+  const { replica } = await follow(() => {
+    const { state } = replica.partition;
+    replica.partition.takeRole({ ...state, leaderEpoch: (state.leaderEpoch + elections) as LeaderEpoch }, 1);
+  });
+  replica.take(message(0, 0, 1), undefined);
+  await node.time.advance(100);
+  replica.progressed({ subscription: 1, highWatermark: 2, logStartOffset: 0, removedTombstonesEnd: 0 });
+
+  await node.settle(replica.diverged({ leaderEpoch: 1 as LeaderEpoch, endOffset: 1 as Offset }));
+
+  expect(replica.partition.log.endOffset).toBe(endOffset);
+  expect(subscriptions.at(-1)).toMatchObject({ endOffset, leaderEpoch: replica.partition.leaderEpoch });
 });
 
 test('a follower with a damaged batch ends its subscription at once, so that clients read from the leader', async () => {
