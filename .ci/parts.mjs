@@ -178,8 +178,8 @@ const furtherParts = [
       .join('; '),
     { uses: background },
   ),
-  // In that seed, a node must set a sixth store aside.
-  simulation('metadata-restores', '1-40', [1037548288]),
+  // In the first seed, a node must set a sixth store aside. In the second, a voter waits for metadata that was set aside.
+  simulation('metadata-restores', '1-40', [1037548288, 1303574412]),
   simulation('balancer', '1-16'),
   simulation('keys', '1-30'),
   simulation('transfers', '1-40'),

@@ -5,6 +5,7 @@
  * All nodes are brokers. The learners are those without the role `metadata`.
  */
 import { messageOf } from '@ottla/base';
+import type { ReplicatedLog } from '@ottla/metadata-service';
 import { createSeededRandomness, type DiskImage, type SeededRandomness } from '@ottla/testing';
 import { metadataRecoverWithinMs } from '../limits.ts';
 import { callService, flipStoredBit, MetadataCluster } from '../metadata/cluster.ts';
@@ -29,6 +30,8 @@ type Backup = ReadonlyMap<ManagedNode, DiskImage>;
 
 const pollMs = 50;
 const proceduresPerRun = 4;
+/** How long the operator waits for a cluster without a leader, before following the advice of its nodes. */
+const patienceMs = metadataRecoverWithinMs / 2;
 
 export function simulateRestores(options: Options): Promise<RestoresResult> {
   return new RestoresSimulation(options).run();
@@ -42,6 +45,8 @@ class RestoresSimulation {
   readonly #voters: readonly ManagedNode[];
   readonly #learners: readonly ManagedNode[];
   readonly #backups: Backup[] = [];
+  /** Of the last start of each node, by its id. */
+  readonly #logs = new Map<number, ReplicatedLog>();
   #history: History;
   #generation = 0;
   #keyCount = 0;
@@ -61,6 +66,7 @@ class RestoresSimulation {
       swarm,
       layout,
       plant: options.plant,
+      onService: (id, _, log) => void this.#logs.set(id, log),
     });
     this.#nodes = this.#cluster.all.map(({ id, machine }) => {
       const node: ManagedNode = new ManagedNode(machine, control, (service) => {
@@ -228,10 +234,31 @@ class RestoresSimulation {
     for (const { serving } of nodes) if (serving !== undefined) this.#history.checkAcknowledged(serving.image());
   }
 
+  /**
+   * A voter that found newer metadata at its start votes only for a node that has it. If that node has since set its store aside, as after
+   * a restore from copies of two generations, the voter tells the operator: "If no such node can return, restart this one".
+   */
+  async #restartWaitingVoters(): Promise<void> {
+    const statuses = this.#cluster.all.map(({ id }) => this.#logs.get(id)?.member?.status());
+    if (!statuses.some((status) => status?.abstains === true && status.lastIndex === 0)) return;
+    for (const [index, node] of this.#voters.entries()) {
+      const status = statuses[index];
+      if (status?.abstains !== true || status.lastIndex === 0) continue;
+      this.#control.timeline.note('operator', `restarts ${node.machine.host}, which waits for metadata that is gone`);
+      await node.end('stop');
+      node.start();
+    }
+  }
+
   async #until(what: string, isDone: () => boolean | Promise<boolean>): Promise<void> {
     const control = this.#control;
     const endMs = control.time.elapsedMs + metadataRecoverWithinMs;
+    let adviceMs = control.time.elapsedMs + patienceMs;
     while (!(await isDone())) {
+      if (control.time.elapsedMs > adviceMs) {
+        adviceMs = Infinity;
+        await this.#restartWaitingVoters();
+      }
       if (control.time.elapsedMs > endMs) {
         for (const { machine, serving } of this.#nodes)
           control.timeline.note(machine.host, serving ? JSON.stringify(serving.quorum.local()) : 'does not serve');
