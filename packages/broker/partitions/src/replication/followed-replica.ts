@@ -244,19 +244,19 @@ export class FollowedReplica {
     await this.#changeLog(async () => {
       // If the leader's log starts at 5, the bucket may have the epochs and producers of 0 to 4. Outdated metadata would hide that (FAULT-914).
       if (isNew && offset > 0) await this.partition.tiers?.learnUploads();
-      if (this.#hasLostLeader) return;
+      if (this.#hasLostLeader()) return;
       // In a standby cluster, the leader rolls back on purpose and saves those records itself. Only an out-of-sync replica may have others.
       if (removed !== undefined && !(isInSync && this.partition.mode.kind === 'standby'))
         await this.#link.setAside(this.partition, removed);
       // Do not truncate after a change of the leader: the next one may have these records, or this replica may be elected because of them.
-      if (this.#hasLostLeader) return;
+      if (this.#hasLostLeader()) return;
       this.#link.logger.info('replica.truncated', fields);
       await (isNew ? log.startAt(offset) : log.truncateTo(offset));
     });
   }
 
   /** During a truncation, the partition defers its new role, so a new leader does not close this replica yet (FAULT-916). */
-  get #hasLostLeader(): boolean {
+  #hasLostLeader(): boolean {
     return this.#isClosed || this.partition.leaderEpoch !== this.#leaderEpoch;
   }
 

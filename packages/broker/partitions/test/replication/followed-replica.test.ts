@@ -26,7 +26,7 @@ async function follow(
   const { clock } = node.time;
   const replica = new FollowedReplica(await testPartition(node, other), {
     nodeId: 2 as BrokerId,
-    setAside: () => Promise.resolve(setAside()),
+    setAside: () => Promise.resolve().then(setAside),
     nextId: () => subscriptions.length + 1,
     subscribe: (subscription) => void subscriptions.push(subscription),
     unsubscribe: () => undefined,
