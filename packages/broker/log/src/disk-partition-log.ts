@@ -131,6 +131,9 @@ export class DiskPartitionLog implements PartitionLog {
   get sizeBytes(): number {
     return this.#core.segments.sizeBytes;
   }
+  get deletedFileBytes(): number {
+    return this.#core.deletedFiles.bytes;
+  }
   get settings(): LogSettings {
     return this.#core.settings;
   }

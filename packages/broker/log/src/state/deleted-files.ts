@@ -2,6 +2,8 @@
 interface DeletedFile {
   readonly path: string;
   readonly dueMs: number;
+  /** Only for the records of a segment. */
+  readonly bytes?: number;
 }
 
 export class DeletedFiles {
@@ -9,6 +11,10 @@ export class DeletedFiles {
 
   get isEmpty(): boolean {
     return this.#files.length === 0;
+  }
+
+  get bytes(): number {
+    return this.#files.reduce((sum, { bytes = 0 }) => sum + bytes, 0);
   }
 
   add(file: DeletedFile): void {

@@ -16,7 +16,11 @@ export async function renameSegment(core: LogCore, segment: Segment): Promise<vo
   for (const suffix of Object.values(SegmentSuffix)) {
     const path = segmentFile(core.location.directory, segment, suffix);
     if (await quietly(core, () => files.rename(path, path + deletedSuffix)))
-      core.deletedFiles.add({ path: path + deletedSuffix, dueMs });
+      core.deletedFiles.add({
+        path: path + deletedSuffix,
+        dueMs,
+        bytes: path === core.pathOf(segment) ? segment.sizeBytes : 0,
+      });
   }
   // Only now can no read open the file again. An open file would keep its space on the volume.
   await core.shared.filePool.forget(core.pathOf(segment));

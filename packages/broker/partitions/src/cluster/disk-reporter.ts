@@ -78,12 +78,12 @@ export class DiskReporter {
     // A single broker reports nothing: its replicas have nowhere to move, and it may have a million partitions.
     if (image.brokers.size < 2 || !hasCapability(image, 'balancer') || !isActive(image.brokers.get(nodeId))) return;
     await logsSettled();
-    const topics = await reportedTopics(this.#options);
+    const logs = await reportedTopics(this.#options);
     const volume = await this.#volume().catch(() => ({ usedBytes: -1, freeBytes: -1 }));
     if (this.#reports.isStopped) return;
     // The brokers of a host watch the one reserve of their volume, and the balancer adds their reports.
     const ownBytes = Math.ceil(reserveBytes() * hostShareOf(image, nodeId));
-    await metadata.balancer.report({ brokerId: nodeId, version, ...volume, reserveBytes: ownBytes, topics });
+    await metadata.balancer.report({ brokerId: nodeId, version, ...volume, reserveBytes: ownBytes, ...logs });
   }
 
   async #volume(): Promise<Pick<DiskReport, 'usedBytes' | 'freeBytes'>> {

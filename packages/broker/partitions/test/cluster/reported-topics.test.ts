@@ -18,7 +18,7 @@ test('a report reads few logs in one turn, and has the damaged ones and the larg
   const image = { ...emptyImage, topics: emptyImage.topics.set(topicId, { id: topicId, name: 't', partitions }) };
   const reads = { inTurn: 0, most: 0, all: 0 };
   const logOf = (partition: number) => ({
-    ...{ topicId, partition: partition as PartitionIndex, damage: undefined },
+    ...{ topicId, partition: partition as PartitionIndex, damage: undefined, deletedFileBytes: 3 },
     get sizeBytes(): number {
       reads.inTurn += 1;
       reads.all += 1;
@@ -37,8 +37,10 @@ test('a report reads few logs in one turn, and has the damaged ones and the larg
   const clock = { monotonicMs: () => reads.all / 100 };
 
   const logManager = { logs, offline: [], setAsideLogs: new Set(['0']) };
-  const [topic] = await reportedTopics({ nodeId, metadata: { image: () => image }, logManager, clock, timers });
+  const report = await reportedTopics({ nodeId, metadata: { image: () => image }, logManager, clock, timers });
+  const [topic] = report.topics;
 
+  expect(report.deletedFileBytes).toBe(3 * count);
   expect(reads.most).toBe(logsReportedPerTurnMax);
   expect([topic?.damaged, topic?.partitions.length]).toEqual([[0], reportedLogsMax]);
   expect(Math.min(...(topic?.bytes.slice(1) ?? []))).toBe(count - reportedLogsMax + 2);

@@ -1,6 +1,6 @@
 /** The disk reports that brokers send to the balancer, which moves replicas between them, and the status that it shows to operators. */
 import type { BrokerId, ProtocolOutcome, TopicId } from '@ottla/base';
-import { integer, list, object, type TypeOf, text, union, variant } from '../checks.ts';
+import { integer, list, object, optional, type TypeOf, text, union, variant } from '../checks.ts';
 import type { BalancerMode } from '../configs/balancer-configs.ts';
 import type { MoveReason } from '../state/partition.ts';
 
@@ -30,6 +30,8 @@ export const DiskReport = object({
   /** Both are -1 if they are unknown. Blocks that only the super user may write are in neither. */
   usedBytes: integer(),
   freeBytes: integer(),
+  /** The part of `usedBytes` that is in deleted segments, which wait for `file.delete.delay.ms`. Brokers of 0.10.0 leave it out. */
+  deletedFileBytes: optional(integer()),
   /** Clients cannot write with less free space. */
   reserveBytes: integer(),
   /** Empty logs are left out. If there are very many logs, so are the smallest, which then count as other files on the volume. */

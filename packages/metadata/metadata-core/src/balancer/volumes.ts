@@ -42,7 +42,9 @@ export function measuredVolumes(
 function volumeOf(reports: readonly KnownDisk[]): Volume {
   const { usedBytes, freeBytes } = reports.reduce((newest, one) => (one.receivedMs > newest.receivedMs ? one : newest));
   const logBytes = reports.reduce((sum, report) => sum + report.logBytes, 0);
-  const otherBytes = Math.max(0, usedBytes - logBytes);
+  // Compaction replaces the segments of a replica that has just arrived. If the old files counted, it would move away again (FAULT-917).
+  const deletedBytes = reports.reduce((sum, { deletedFileBytes = 0 }) => sum + deletedFileBytes, 0);
+  const otherBytes = Math.max(0, usedBytes - logBytes - deletedBytes);
   // An older report may list a log that is deleted by now. Against the newest use, that would resemble compression.
   const mostUsedBytes = Math.max(...reports.map((report) => report.usedBytes));
   const compression = logBytes > mostUsedBytes ? logBytes / mostUsedBytes : 1;

@@ -128,7 +128,10 @@ export class BalancerWorkload implements ClusterExtension {
     await waitUntilSolved('INV-BALANCE-2', () => restWatcher.problem(control) ?? findUnderReplicated(members));
     timer.cancel();
     const isDiskReported = statusOf(members)?.obstacles.some(({ reason }) => reason === 'disk') === true;
-    const percent = (100 * machine.disk.usedBytes) / machine.disk.capacityBytes;
+    // Deleted segments that wait for their removal count as free space (docs/reference/balancer-rules.md).
+    const logs = [...(machine.node?.logs.logs.values() ?? [])];
+    const keptBytes = logs.reduce((bytes, log) => bytes - log.deletedFileBytes, machine.disk.usedBytes);
+    const percent = (100 * keptBytes) / machine.disk.capacityBytes;
     if (percent > 0) view.history.tally.add(isDiskReported ? 'full disk named' : 'full disk relieved');
     if (percent > 80 && !isDiskReported) control.violate('disks-relieved', `${host} is ${percent} % full`);
     // Pause the balancer. Otherwise the power losses that follow would begin new moves while the replicas are compared.

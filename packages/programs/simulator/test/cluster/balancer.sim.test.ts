@@ -1,5 +1,5 @@
 /** The balancer on whole nodes. The long test over many seeds is `npm run simulate -- --scenario balancer`. */
-import type { BrokerId } from '@ottla/base';
+import type { BrokerId, Offset, PartitionIndex } from '@ottla/base';
 import { expect, test } from 'vitest';
 import { balancer } from '../../src/scenarios/cluster-scenarios.ts';
 import { startScripted } from './scripted-cluster.ts';
@@ -93,6 +93,32 @@ test.each([
   const stored = await cluster.consume('t', 4000);
   expect(duringMove).toBeLessThan(3000);
   expect(acknowledged.filter((value) => !stored.includes(value))).toEqual([]);
+});
+
+test.each([
+  ['moves a replica off a volume that its records fill', 0, 1],
+  ['moves nothing for deleted segments that wait for their removal (FAULT-917)', values.length, 0],
+])('the balancer %s', async (_, startOffset, moves) => {
+  const cluster = await startScripted(1, { settings: { 'balancer.mode': 'repair', 'balancer.interval.ms': '500' } });
+  const topicId = await cluster.createTopic('t', { replicas: [1], configs: { 'segment.ms': '500' } });
+  const partitions = [{ topic: 't', partition: 0, replicas: [1] as BrokerId[] }];
+  await cluster.submit({
+    kind: 'reassignPartitions',
+    partitions,
+    allowReplicationFactorChange: false,
+    placement: 'automatic',
+  });
+  await cluster.produce('t', values);
+  await cluster.control.pass(1000);
+  await cluster.produce('t', values);
+  const log = cluster.node(1).logs.get(topicId, 0 as PartitionIndex)!;
+  await cluster.settle(log.deleteRecordsBefore(startOffset as Offset));
+
+  const { disk } = cluster.machine(1);
+  disk.capacityBytes = Math.ceil(disk.usedBytes / 0.86);
+  await cluster.control.pass(5000);
+
+  expect(cluster.events('balancer.move_begun')).toHaveLength(moves);
 });
 
 test('a move by hand ends while producers write faster than its throttle', async () => {
