@@ -104,7 +104,7 @@ export interface PartitionLog {
   readonly flawedBatches: readonly FlawedBatch[];
   /** While the volume is short of space: bytes of deleted records that are freed only when those up to `endOffset` are deleted too. */
   readonly unfreed: { readonly bytes: number; readonly endOffset: number } | undefined;
-  /** The size of the deleted and replaced segments that wait for `file.delete.delay.ms`. A volume that is short of space gets it at once. */
+  /** The size of the deleted and replaced segments that wait for `file.delete.delay.ms`. */
   readonly deletedFileBytes: number;
   /** The first offset that can be read (Kafka's log start offset). */
   readonly startOffset: Offset;

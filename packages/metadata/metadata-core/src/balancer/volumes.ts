@@ -11,9 +11,9 @@ export interface Volume {
   readonly capacityBytes: number;
   /** The free space below which clients cannot write, summed over its brokers. */
   readonly reserveBytes: number;
-  /** The usage after the planned moves. */
+  /** The usage after the planned moves, and after the removal of deleted segments. */
   usedBytes: number;
-  /** The same if all new replicas arrive before any old one is deleted. */
+  /** The usage if all new replicas arrive before any old replica or deleted segment is removed. */
   peakBytes: number;
 }
 
@@ -42,16 +42,16 @@ export function measuredVolumes(
 function volumeOf(reports: readonly KnownDisk[]): Volume {
   const { usedBytes, freeBytes } = reports.reduce((newest, one) => (one.receivedMs > newest.receivedMs ? one : newest));
   const logBytes = reports.reduce((sum, report) => sum + report.logBytes, 0);
-  // Compaction replaces the segments of a replica that has just arrived. If the old files counted, it would move away again (FAULT-917).
   const deletedBytes = reports.reduce((sum, { deletedFileBytes = 0 }) => sum + deletedFileBytes, 0);
-  const otherBytes = Math.max(0, usedBytes - logBytes - deletedBytes);
+  const otherBytes = Math.max(0, usedBytes - logBytes);
   // An older report may list a log that is deleted by now. Against the newest use, that would resemble compression.
   const mostUsedBytes = Math.max(...reports.map((report) => report.usedBytes));
   const compression = logBytes > mostUsedBytes ? logBytes / mostUsedBytes : 1;
   return {
     capacityBytes: Math.max(1, usedBytes + freeBytes) * compression,
     reserveBytes: reports.reduce((sum, report) => sum + report.reserveBytes, 0),
-    usedBytes: otherBytes,
+    // Compaction replaces the segments of a new replica. If the old files counted, the replica would move away again (FAULT-917).
+    usedBytes: Math.max(0, otherBytes - deletedBytes),
     peakBytes: otherBytes,
   };
 }

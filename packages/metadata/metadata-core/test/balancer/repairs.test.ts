@@ -200,6 +200,11 @@ test('preferred leaders are elected during moves, and never a replica that is be
 test.each([
   ['each other broker has a replica already', (world: World) => world.configure('cordoned.log.dirs', '*', '4')],
   ['no other broker has room', (world: World) => world.disks.set(4, { other: 899.5 * gigabyte })],
+  // Deleted segments take their space until they are removed.
+  [
+    'no other broker has room',
+    (world: World) => world.disks.set(4, { other: 899.5 * gigabyte, deleted: 800 * gigabyte }),
+  ],
   ['the replica of the leader is damaged', (world: World) => world.damaged.add('t-0@1')],
   [
     'a move of a command waits for that node',

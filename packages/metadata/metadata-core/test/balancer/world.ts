@@ -30,8 +30,11 @@ export class World {
   observations: Observations = new Observations(0);
   /** By `topic-partition`. */
   readonly sizes = new Map<string, number>();
-  /** By host. Default: 1,000 GB, no other files, this version. */
-  readonly disks = new Map<number, { capacity?: number; other?: number; version?: string; compression?: number }>();
+  /** By host. Default: 1,000 GB, no other files, this version. `deleted` is the part of `other` that is in deleted segments. */
+  readonly disks = new Map<
+    number,
+    { capacity?: number; other?: number; deleted?: number; version?: string; compression?: number }
+  >();
   /** As `topic-partition@broker`. */
   readonly damaged = new Set<string>();
   /** The number of moves that the balancer has begun. */
@@ -137,7 +140,13 @@ export class World {
       const onVolume = reports.flatMap((report) => (report.host === host ? report.topics : []));
       const { capacity = 1000 * gigabyte, other = 0, version = 'this', compression = 1 } = this.disks.get(host) ?? {};
       const usedBytes = onVolume.flatMap(({ bytes }) => bytes).reduce((sum, bytes) => sum + bytes / compression, other);
-      const volume = { usedBytes, freeBytes: Math.max(0, capacity - usedBytes), reserveBytes: gigabyte };
+      const deletedFileBytes = this.disks.get(id)?.deleted;
+      const volume = {
+        usedBytes,
+        deletedFileBytes,
+        freeBytes: Math.max(0, capacity - usedBytes),
+        reserveBytes: gigabyte,
+      };
       Array.from(this.observations.reported({ brokerId: id, version, ...volume, topics }, this.nowMs));
     }
   }

@@ -128,7 +128,7 @@ export class BalancerWorkload implements ClusterExtension {
     await waitUntilSolved('INV-BALANCE-2', () => restWatcher.problem(control) ?? findUnderReplicated(members));
     timer.cancel();
     const isDiskReported = statusOf(members)?.obstacles.some(({ reason }) => reason === 'disk') === true;
-    // Deleted segments that wait for their removal count as free space (docs/reference/balancer-rules.md).
+    // No replica moves away for deleted segments that wait for their removal (docs/reference/balancer-rules.md).
     const logs = [...(machine.node?.logs.logs.values() ?? [])];
     const keptBytes = logs.reduce((bytes, log) => bytes - log.deletedFileBytes, machine.disk.usedBytes);
     const percent = (100 * keptBytes) / machine.disk.capacityBytes;
