@@ -3,7 +3,7 @@ import type { LeaderEpoch, Offset } from '@ottla/base';
 import { setBatchBaseOffset } from '@ottla/record-batch';
 import { VirtualDisk, VirtualTime } from '@ottla/testing';
 import { describe, expect, it } from 'vitest';
-import type { LogSettings } from '../src/index.ts';
+import type { LogSettings, PartitionLog } from '../src/index.ts';
 import { batch, directory, Rig, read, readAll } from './rig.ts';
 
 const hourMs = 3_600_000;
@@ -157,6 +157,21 @@ describe('retention', () => {
     await rig.time.advance(8000);
 
     expect((await rig.disk.list(directory)).filter(({ name }) => name.endsWith('.deleted'))).toEqual([]);
+  });
+
+  it.each([
+    ['a deletion', (log: PartitionLog) => log.deleteRecordsBefore(4 as Offset)],
+    ['a new start', (log: PartitionLog) => log.startAt(10 as Offset)],
+  ])('counts the bytes of %s until their files are removed', async (_, remove) => {
+    const { rig, log } = await withSegments({});
+    const { sizeBytes } = log;
+
+    await rig.run<unknown>(remove(log));
+    const waitingBytes = log.deletedFileBytes;
+    await rig.time.advance(8000);
+
+    expect(log.sizeBytes).toBeLessThan(sizeBytes);
+    expect([waitingBytes, log.deletedFileBytes]).toEqual([sizeBytes - log.sizeBytes, 0]);
   });
 
   it('frees space on a full volume, and the log continues', async () => {

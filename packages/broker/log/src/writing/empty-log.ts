@@ -18,7 +18,7 @@ import { firstCheckpoint, type LogCore } from '../log-core.ts';
 import { ProducerStates } from '../producers/producer-states.ts';
 import { EpochCache } from '../segments/epoch-cache.ts';
 import { HistoryScan, type LogHistory } from '../segments/log-history.ts';
-import { segmentRow } from '../segments/segment.ts';
+import { type Segment, segmentRow } from '../segments/segment.ts';
 import { makingRoom } from './deletion.ts';
 
 /** Removes everything. Start and end of the log are then `offset`. Runs in the log's serial queue while appends are refused. */
@@ -31,7 +31,7 @@ export async function emptyLog(core: LogCore, offset: number): Promise<void> {
   await waitingForFilesAndSpace(core, () => makingRoom(core, old, () => writePartitionFile(core, nothing, offset)));
   beginAt(core, offset);
   for (const { file } of old) await file?.close();
-  await waitingForFilesAndSpace(core, () => removeFiles(core));
+  await waitingForFilesAndSpace(core, () => removeFiles(core, old));
   for (const segment of old) {
     core.shared.indexCache.forget(segment);
     await core.shared.filePool.forget(core.pathOf(segment));
@@ -76,17 +76,18 @@ export async function finishEmptying(core: LogCore, offset: number): Promise<voi
 }
 
 /** Removes all files except the partition file, durably. Unfinished files of a compaction are left to that compaction. */
-async function removeFiles(core: LogCore): Promise<void> {
+async function removeFiles(core: LogCore, segments: readonly Segment[] = []): Promise<void> {
   const { files, clock } = core.shared.ports;
   const { directory } = core.location;
   const dueMs = clock.monotonicMs() + core.settings.fileDeleteDelayMs;
+  const sizes = new Map(segments.map((segment) => [core.pathOf(segment), segment.sizeBytes]));
   for (const { name } of await files.list(directory)) {
     if (name === partitionFileName || name.endsWith(deletedSuffix) || name.endsWith(temporarySuffix)) continue;
     // The index by key may be writing in its directory. It discards its own files once it finds `keys.valid` missing.
     if (name === keysDirectoryName) continue;
     const path = `${directory}/${name}${deletedSuffix}`;
     await files.rename(`${directory}/${name}`, path);
-    core.deletedFiles.add({ path, dueMs });
+    core.deletedFiles.add({ path, dueMs, bytes: sizes.get(`${directory}/${name}`) ?? 0 });
   }
   await files.syncDirectory(directory);
 }
