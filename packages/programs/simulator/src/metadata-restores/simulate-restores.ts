@@ -239,7 +239,9 @@ class RestoresSimulation {
    * a restore from copies of two generations, the voter tells the operator: "If no such node can return, restart this one".
    */
   async #restartWaitingVoters(): Promise<void> {
-    const statuses = this.#cluster.all.map(({ id }) => this.#logs.get(id)?.member?.status());
+    const voters = this.#cluster.all.slice(0, this.#voters.length);
+    const statuses = voters.map(({ id }) => this.#logs.get(id)?.member?.status());
+    if (statuses.some((status) => status?.role === 'leader')) return;
     if (!statuses.some((status) => status?.abstains === true && status.lastIndex === 0)) return;
     for (const [index, node] of this.#voters.entries()) {
       const status = statuses[index];
