@@ -172,6 +172,8 @@ class Simulation {
 
   /** After the end of all faults, the node must run, and each producer must get an acknowledgement. */
   async #recover(): Promise<void> {
+    // A sync that began before the end of the faults can still fail its log, which then needs a restart.
+    await this.#control.pass(this.#swarm.syncMs[1]);
     if (!this.#supervisor.isWell) {
       this.#machine.kill();
       await this.#control.within(startWithinMs, 'start', this.#supervisor.up());

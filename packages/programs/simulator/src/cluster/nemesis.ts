@@ -58,7 +58,7 @@ export class ClusterNemesis {
 
   /** Ends all faults, and starts all machines. */
   async heal(): Promise<void> {
-    const { cluster, note } = this.#options;
+    const { cluster, note, pause, swarm } = this.#options;
     this.#isOver = true;
     this.#trap = undefined;
     note('heals everything');
@@ -73,6 +73,8 @@ export class ClusterNemesis {
     // The replicas of a removed node can move only to nodes whose logs are open.
     for (const member of cluster.members) if (member.id !== cluster.leaving) await this.#repair(member);
     await this.#membershipChanges;
+    // A sync that began before the end of the faults can still fail its log, which then needs a restart.
+    if (this.#damaged.size > 0) await pause(swarm.syncMs[1]);
     for (const member of cluster.members) await this.#repair(member);
   }
 
