@@ -232,7 +232,8 @@ class StandbySimulation {
       await this.#withFaults('rewind', [this.#primary, site], () =>
         this.#until('standby-liveness', async () => {
           const reason = await site.admin.standby.rewind().then(() => 'the rewind has kept the topic', messageOf);
-          return site.image.topicIds.has('newer') ? reason : undefined;
+          // While all nodes are down, the site has no phase and no topics.
+          return site.phase === undefined || site.image.topicIds.has('newer') ? reason : undefined;
         }),
       );
       if (![...(site.image.standby?.setAside.values() ?? [])].some(({ topic }) => topic === 'newer'))
