@@ -40,7 +40,7 @@ const tieredConfigs = {
 const faults = ['fails', 'losesResponse', 'arrivesLate', 'hangs', 'corrupts'] as const;
 /** The points that are restored in one run. */
 const restoresMax = 3;
-/** The pause between two turns of `#watch`. Each turn compares one query. */
+/** The pause between two turns of `#watch`. Until the faults end, each turn compares one query. */
 const turnMs = 60;
 
 export class TiersWorkload extends TransactionWorkload {
@@ -136,7 +136,9 @@ export class TiersWorkload extends TransactionWorkload {
       if (turn % 60 === 59 && this.#restoredPoints.size < restoresMax - 1) void this.#restoreNewest(context);
       if (this.#hasFaults && chance.chance(0.02))
         this.#damage(chance.pick(tieredKeys), chance.pick(this.#members()), context);
-      void twins.compare(chance.pick(tieredKeys));
+      // A random read may hold the whole small cache for 5 s, so 16 in each second overload it. Liveness is promised only for a load that
+      // the node can carry.
+      if (this.history.healedMs === Number.POSITIVE_INFINITY) void twins.compare(chance.pick(tieredKeys));
     }
   }
 
