@@ -1,13 +1,14 @@
 /**
  * The state of a log beside its batches is restored correctly after a restart or a roll-back, or the log is offline. If
- * producer states were lost, duplicates would be stored. FAULT-68, FAULT-74, FAULT-77, FAULT-93, FAULT-910.
+ * producer states were lost, duplicates would be stored. FAULT-68, FAULT-74, FAULT-77, FAULT-93, FAULT-910, FAULT-918.
  */
 import type { Offset } from '@ottla/base';
 import { describe, expect, it } from 'vitest';
 import { batch, directory, partition, Rig, readAll, topicId } from './rig.ts';
 
 const isLog = (path: string): boolean => path.endsWith('.log');
-const first = (): Uint8Array => batch({ values: ['a'], producer: { id: 1, epoch: 0, sequence: 0 } });
+const numbered = (sequence: number): Uint8Array => batch({ values: ['a'], producer: { id: 1, epoch: 0, sequence } });
+const first = (): Uint8Array => numbered(0);
 
 describe('producer states', () => {
   it('are restored after a restart with any single read error, or the log remains offline (FAULT-68, FAULT-74)', async () => {
@@ -43,8 +44,6 @@ describe('producer states', () => {
   it('lack a batch that a failed write has dropped, also if records are deleted before the restart (FAULT-910)', async () => {
     const rig = new Rig(undefined, { segmentMs: 1000 });
     const log = await rig.log();
-    const numbered = (sequence: number): Uint8Array =>
-      batch({ values: ['a'], producer: { id: 1, epoch: 0, sequence } });
     const effect = { kind: 'error', code: 'io' } as const;
     await rig.store(log, numbered(0));
     await rig.time.advance(2000);
@@ -61,6 +60,33 @@ describe('producer states', () => {
     const again = rig.after(rig.disk.killProcess());
     expect(again.append(await again.log(), numbered(2))).toMatchObject({ kind: 'appended', startOffset: 2 });
     expect(refusal).toMatchObject({ code: 'io' });
+  });
+
+  const orders = ['truncate, delete, restart', 'delete, truncate', 'delete, restart, truncate'];
+  it.each(orders)('include the batches of a deleted segment after: %s (FAULT-918)', async (order) => {
+    let rig = new Rig(undefined, { segmentMs: 1000 });
+    let log = await rig.log();
+    // The segments begin at 0, 1 and 3, and the snapshots are at 2 and 5. So the states at 4 need the batch at 2.
+    for (const [sequence, pauseMs] of [2000, 10, 2000].entries()) {
+      await rig.store(log, numbered(sequence));
+      await rig.time.advance(pauseMs);
+    }
+    rig.append(log, batch({ values: ['of nobody'] }));
+    await rig.store(log, numbered(3));
+    await rig.time.advance(10);
+    log.noteHighWatermark(4 as Offset);
+
+    for (const step of order.split(', ')) {
+      if (step === 'truncate') await rig.run(log.truncateTo(4 as Offset));
+      else if (step === 'delete') await rig.run(log.deleteRecordsBefore(3 as Offset));
+      else {
+        rig = rig.after(rig.disk.killProcess());
+        log = await rig.log();
+      }
+    }
+
+    expect(rig.append(log, numbered(2))).toMatchObject({ kind: 'duplicate', startOffset: 2 });
+    expect(rig.append(log, numbered(3))).toMatchObject({ kind: 'appended', startOffset: 4 });
   });
 
   it('accept any sequence number after all of them have expired, also after a restart (FAULT-93)', async () => {

@@ -12,7 +12,7 @@ import type { Checkpoint, LogCore } from '../log-core.ts';
 import type { ProducerSnapshot } from '../producers/producer-states.ts';
 import { segmentRow } from '../segments/segment.ts';
 import { indexLocation } from './load-index.ts';
-import { snapshotLocation, snapshotOffsets } from './load-producers.ts';
+import { loadProducers, snapshotLocation, snapshotOffsets } from './load-producers.ts';
 import { epochFormat, type PartitionFile, partitionFormat, snapshotFormat } from './side-files.ts';
 import { persistAborted } from './transaction-index.ts';
 
@@ -127,6 +127,20 @@ async function closeDone(core: LogCore): Promise<void> {
     if (segment.abortedCount > 0) segment.aborted = undefined;
     await file?.close();
   }
+}
+
+/**
+ * Makes sure that the producer states can be loaded without the batches below `offset`, the base of a segment, before these are deleted.
+ * With snapshots at 143 and 164, a truncation to 157 needs the batches from 143 on. So their deletion leaves a snapshot at 157 (FAULT-918).
+ */
+export async function keepProducersAt(core: LogCore, offset: number): Promise<void> {
+  if (core.producers.isBlank) return;
+  const lowestEnd = Math.max(offset, Math.min(core.settledEnd, core.checkpoint.offset));
+  if ((await snapshotOffsets(core)).some((at) => offset <= at && at <= lowestEnd)) return;
+  const producers = await loadProducers(core, offset, offset);
+  // This forgets the transactions that have ended.
+  producers.firstUnstableOffset(offset);
+  await writeSideFile(snapshotLocation(core, offset), snapshotFormat, producers.toSnapshot());
 }
 
 /**

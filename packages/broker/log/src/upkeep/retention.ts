@@ -3,7 +3,7 @@
  * decreases. Files are renamed first and removed after a delay, because reads may still use them.
  */
 import { expiryMs, FileSystemError, messageOf, WorkerError } from '@ottla/base';
-import { makeCheckpoint, writePartitionFile } from '../checkpoints/checkpoint.ts';
+import { keepProducersAt, makeCheckpoint, writePartitionFile } from '../checkpoints/checkpoint.ts';
 import { indexOf } from '../checkpoints/load-index.ts';
 import type { Advance, DeletionFacts, DeletionRequest, Starts, StoredSegment } from '../deletion/facts.ts';
 import { piecesOf } from '../deletion/pieces.ts';
@@ -158,6 +158,8 @@ async function deleteBelow(core: LogCore, writer: GroupWriter, offset: number): 
   if (isBehindCheckpoint) await makingRoom(core, withCompleteIndex, () => makeCheckpoint(core, writer));
   if (offset === core.offsets.end && core.segments.active.sizeBytes === 0) await createFile(core, core.segments.active);
   const gone = core.segments.below(offset);
+  const { baseOffset } = core.segments.all[gone.length] ?? core.segments.active;
+  if (gone.length > 0) await makingRoom(core, gone, () => keepProducersAt(core, baseOffset));
   await makingRoom(core, gone, () => writePartitionFile(core, core.checkpoint, offset));
   core.offsets.raiseStart(offset);
   // Keep the leader epochs of records that only tiered storage has, because clients still ask for them.
