@@ -86,6 +86,25 @@ it('a power loss at any step of the copy keeps the remaining records and their a
   }
 });
 
+it('knows the producers of the freed part after a truncation (FAULT-918)', async () => {
+  const { rig, log } = await oneSegment();
+  const numbered = (): Uint8Array => batch({ values: ['a'], producer: { id: 2, epoch: 0, sequence: 0 } });
+  await rig.store(log, numbered());
+  await rig.store(log, batch());
+  log.noteHighWatermark(42 as Offset);
+  log.configure({ ...rig.settings, segmentMs: 1000 });
+  rig.time.jumpWall(hourMs);
+  // This begins a segment, so the only snapshot of the producers is at 43.
+  await rig.store(log, batch());
+  await rig.run(log.deleteRecordsBefore(41 as Offset));
+  await rig.time.advance(5000);
+
+  await rig.run(log.truncateTo(42 as Offset));
+
+  expect(rig.disk.usedBytes).toBeLessThan(100_000);
+  expect(rig.append(log, numbered())).toMatchObject({ kind: 'duplicate', startOffset: 40 });
+});
+
 it('names the deleted bytes if the rest of their segment has no room', async () => {
   const { rig, log } = await oneSegment();
 

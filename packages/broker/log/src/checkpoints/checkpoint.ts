@@ -130,7 +130,7 @@ async function closeDone(core: LogCore): Promise<void> {
 }
 
 /**
- * Makes sure that the producer states can be loaded without the batches below `offset`, the base of a segment, before these are deleted.
+ * Makes sure that the producer states can be loaded without the batches below `offset`, where a segment ends, before these are deleted.
  * With snapshots at 143 and 164, a truncation to 157 needs the batches from 143 on. So their deletion leaves a snapshot at 157 (FAULT-918).
  */
 export async function keepProducersAt(core: LogCore, offset: number): Promise<void> {

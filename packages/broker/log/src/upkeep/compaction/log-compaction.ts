@@ -5,7 +5,7 @@
  * INV-PLOG-10: a tombstone is removed only after all older records of its key. So the oldest segments come first.
  */
 import { FileSystemError, messageOf, WorkerError } from '@ottla/base';
-import { makeCheckpoint, writePartitionFile } from '../../checkpoints/checkpoint.ts';
+import { keepProducersAt, makeCheckpoint, writePartitionFile } from '../../checkpoints/checkpoint.ts';
 import { abortedBetween } from '../../checkpoints/transaction-index.ts';
 import { checkLog } from '../../damage/check-batches.ts';
 import { damageOf } from '../../damage/damage-file.ts';
@@ -204,7 +204,10 @@ export class LogCompaction {
     // Only a closed segment below the checkpoint can be replaced, and only if no new leader can truncate it.
     if (segment === core.segments.active) rollSegment(core, this.#writer, core.offsets.end);
     if (segment.endOffset > core.settledEnd) return;
-    await core.tasks.run(() => makeCheckpoint(core, this.#writer));
+    await core.tasks.run(async () => {
+      await makeCheckpoint(core, this.#writer);
+      if (core.segments.has(segment)) await keepProducersAt(core, segment.endOffset);
+    });
     if (!(await this.#rewrite(run, [segment], (writer) => writeTrimmed(run, segment, writer)))) return;
     // The next log plans its copy with the same figure of the free space.
     await removeDue(core);
