@@ -186,9 +186,9 @@ const furtherParts = [
   simulation('transfers', '1-40'),
   simulation('deletion', '1-16'),
   // FAULT-902, FAULT-903, two for FAULT-904, and FAULT-914. In the last one, the twin must read from the bucket.
-  simulation('tiers', '1-16', [32001054, 4035347, 31000008, 32001066, 2001496971, 1571466742]),
+  simulation('tiers', '1-16', [32001054, 4035347, 31000008, 32001066, 2001496971, 1571466742, 927127104]),
   // FAULT-901 and FAULT-905.
-  simulation('mirror', '1-40', [31000273, 1022926709]),
+  simulation('mirror', '1-40', [31000273, 1022926709, 792466852]),
   simulation('standby', '1-10'),
   part('model', 'npm run -s model', { uses: background }),
   // Shows that the scenarios of the bench run and count right. No figure fails them.

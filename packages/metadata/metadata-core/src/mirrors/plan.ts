@@ -163,7 +163,7 @@ function planPromote(image: MetadataImage, link: string, topicIds: readonly Topi
 
 /**
  * Stores the progress of a promotion. Each leader reports where its copy ends, and then that it is sealed: the transactions that were open
- * there are aborted. A topic becomes writable in the same commit that seals its last partition.
+ * there are aborted. Until then, a new leader may correct the end. A topic becomes writable in the same commit that seals its last partition.
  */
 function planAdvance(image: MetadataImage, link: string, reports: readonly MirrorEndReport[]): Planned {
   const records: MirrorRecord[] = [];
@@ -173,9 +173,8 @@ function planAdvance(image: MetadataImage, link: string, reports: readonly Mirro
     if (topic?.mirror.phase !== 'promoting' || topic.partitions[partition]?.leaderEpoch !== leaderEpoch) continue;
     if (Math.min(end.endOffset, end.sourceEndOffset + 1, end.abortedTransactions) < 0)
       return invalid('The end of a mirror partition has a negative number.');
-    const stored = topic.mirror.ends.get(partition);
-    if (stored !== undefined && (stored.isSealed || !end.isSealed)) continue;
-    records.push({ kind: 'mirrorEndSet', topicId, partition, end: { ...(stored ?? end), isSealed: end.isSealed } });
+    if (topic.mirror.ends.get(partition)?.isSealed === true) continue;
+    records.push({ kind: 'mirrorEndSet', topicId, partition, end });
     advanced.add(topicId);
   }
   const next = replayAll(image, records);

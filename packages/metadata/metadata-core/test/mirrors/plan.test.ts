@@ -92,10 +92,10 @@ test('M16: a topic is promoted when the current leaders have sealed all its part
   expect(mirrorOf(report(half, 1))?.phase).toBe('promoted');
 });
 
-test('the first reported end of a partition stays', () => {
-  const image = report(report(promoting, 0, { isSealed: false }), 0, { endOffset: 9 });
+test('the end of a partition can be corrected only until it is sealed (FAULT-919)', () => {
+  const sealed = report(report(promoting, 0, { isSealed: false }), 0, { endOffset: 9 });
 
-  expect(mirrorOf(image)?.ends.get(0)).toMatchObject({ endOffset: 5, isSealed: true });
+  expect(mirrorOf(report(sealed, 0, { endOffset: 12 }))?.ends.get(0)).toMatchObject({ endOffset: 9, isSealed: true });
 });
 
 const checkpoint = {
