@@ -10,6 +10,21 @@ const isLog = (path: string): boolean => path.endsWith('.log');
 const numbered = (sequence: number): Uint8Array => batch({ values: ['a'], producer: { id: 1, epoch: 0, sequence } });
 const first = (): Uint8Array => numbered(0);
 
+/** The segments begin at 0, 1 and 3, and the snapshots are at 2 and 5. So the states at the high watermark, 4, need the batch at 2. */
+async function withoutSnapshotAtFour() {
+  const rig = new Rig(undefined, { segmentMs: 1000 });
+  const log = await rig.log();
+  for (const [sequence, pauseMs] of [2000, 10, 2000].entries()) {
+    await rig.store(log, numbered(sequence));
+    await rig.time.advance(pauseMs);
+  }
+  rig.append(log, batch({ values: ['of nobody'] }));
+  await rig.store(log, numbered(3));
+  await rig.time.advance(10);
+  log.noteHighWatermark(4 as Offset);
+  return { rig, log };
+}
+
 describe('producer states', () => {
   it('are restored after a restart with any single read error, or the log remains offline (FAULT-68, FAULT-74)', async () => {
     for (let nth = 1; nth < 8; nth += 1) {
@@ -64,17 +79,7 @@ describe('producer states', () => {
 
   const orders = ['truncate, delete, restart', 'delete, truncate', 'delete, restart, truncate'];
   it.each(orders)('include the batches of a deleted segment after: %s (FAULT-918)', async (order) => {
-    let rig = new Rig(undefined, { segmentMs: 1000 });
-    let log = await rig.log();
-    // The segments begin at 0, 1 and 3, and the snapshots are at 2 and 5. So the states at 4 need the batch at 2.
-    for (const [sequence, pauseMs] of [2000, 10, 2000].entries()) {
-      await rig.store(log, numbered(sequence));
-      await rig.time.advance(pauseMs);
-    }
-    rig.append(log, batch({ values: ['of nobody'] }));
-    await rig.store(log, numbered(3));
-    await rig.time.advance(10);
-    log.noteHighWatermark(4 as Offset);
+    let { rig, log } = await withoutSnapshotAtFour();
 
     for (const step of order.split(', ')) {
       if (step === 'truncate') await rig.run(log.truncateTo(4 as Offset));
@@ -87,6 +92,39 @@ describe('producer states', () => {
 
     expect(rig.append(log, numbered(2))).toMatchObject({ kind: 'duplicate', startOffset: 2 });
     expect(rig.append(log, numbered(3))).toMatchObject({ kind: 'appended', startOffset: 4 });
+  });
+
+  it('include them also if a standby has deleted beyond its point, and made further checkpoints', async () => {
+    const { rig, log } = await withoutSnapshotAtFour();
+    log.configure({ ...rig.settings, pointEnds: [2] });
+    await rig.run(log.deleteRecordsBefore(3 as Offset));
+    for (let count = 0; count < 3; count += 1) {
+      await rig.time.advance(2000);
+      await rig.store(log, batch({ values: ['of nobody'] }));
+    }
+    await rig.time.advance(10);
+
+    await rig.run(log.truncateTo(4 as Offset));
+
+    expect(rig.append(log, numbered(2))).toMatchObject({ kind: 'duplicate', startOffset: 2 });
+  });
+
+  it.each([
+    ['read', 'io', '.log'],
+    ['write', 'noSpace', '.snapshot.tmp'],
+  ] as const)('hold back no deletion if each %s for their snapshot fails', async (operation, code, suffix) => {
+    const { rig, log } = await withoutSnapshotAtFour();
+    rig.disk.faults.add({
+      operation,
+      effect: { kind: 'error', code },
+      on: (path) => path.endsWith(suffix),
+      times: Infinity,
+    });
+
+    await rig.run(log.deleteRecordsBefore(3 as Offset));
+
+    expect(log.startOffset).toBe(3);
+    expect((await rig.run(rig.disk.list(directory))).filter(({ name }) => name.endsWith('.tmp'))).toEqual([]);
   });
 
   it('accept any sequence number after all of them have expired, also after a restart (FAULT-93)', async () => {

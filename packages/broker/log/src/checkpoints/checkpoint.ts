@@ -5,12 +5,14 @@
  * INV-PLOG-3: the recovery offset in the partition file is never above what was synced before the file was written.
  */
 import { FileSystemError, messageOf } from '@ottla/base';
-import { epochFileName, partitionFileName } from '../files/paths.ts';
-import { type SideFileLocation, writeSideFile } from '../files/side-file.ts';
+import { isOutOfFiles } from '../files/file-shortage.ts';
+import { epochFileName, partitionFileName, temporarySuffix } from '../files/paths.ts';
+import { removeIfPresent, type SideFileLocation, writeSideFile } from '../files/side-file.ts';
 import { SNAPSHOTS_KEPT } from '../limits.ts';
 import type { Checkpoint, LogCore } from '../log-core.ts';
 import type { ProducerSnapshot } from '../producers/producer-states.ts';
 import { segmentRow } from '../segments/segment.ts';
+import { makingRoom } from '../writing/deletion.ts';
 import { indexLocation } from './load-index.ts';
 import { loadProducers, snapshotLocation, snapshotOffsets } from './load-producers.ts';
 import { epochFormat, type PartitionFile, partitionFormat, snapshotFormat } from './side-files.ts';
@@ -136,11 +138,19 @@ async function closeDone(core: LogCore): Promise<void> {
 export async function keepProducersAt(core: LogCore, offset: number): Promise<void> {
   if (core.producers.isBlank) return;
   const lowestEnd = Math.max(offset, Math.min(core.settledEnd, core.checkpoint.offset));
-  if ((await snapshotOffsets(core)).some((at) => offset <= at && at <= lowestEnd)) return;
-  const producers = await loadProducers(core, offset, offset);
-  // This forgets the transactions that have ended.
-  producers.firstUnstableOffset(offset);
-  await writeSideFile(snapshotLocation(core, offset), snapshotFormat, producers.toSnapshot());
+  const location = snapshotLocation(core, offset);
+  try {
+    if ((await snapshotOffsets(core)).some((at) => offset <= at && at <= lowestEnd)) return;
+    const producers = await loadProducers(core, offset, offset);
+    // This forgets the transactions that have ended.
+    producers.firstUnstableOffset(offset);
+    await makingRoom(core, [], () => writeSideFile(location, snapshotFormat, producers.toSnapshot()));
+  } catch (error) {
+    // The deletion goes on, because it may be the only way out of a full volume, or to get rid of an unreadable segment.
+    if (!(error instanceof FileSystemError) || isOutOfFiles(error)) throw error;
+    core.shared.ports.logger.warn('producers.snapshot_not_written', { path: location.path, reason: messageOf(error) });
+    await removeIfPresent(location.files, location.path + temporarySuffix);
+  }
 }
 
 /**
@@ -150,7 +160,8 @@ export async function keepProducersAt(core: LogCore, offset: number): Promise<vo
 async function removeOldSnapshots(core: LogCore): Promise<void> {
   try {
     const offsets = await snapshotOffsets(core);
-    const committed = offsets.find((offset) => offset <= core.settledEnd);
+    // A standby with a full volume deletes beyond its point.
+    const committed = offsets.find((offset) => offset <= Math.max(core.settledEnd, core.offsets.start));
     const old = offsets.slice(SNAPSHOTS_KEPT).filter((offset) => offset !== committed);
     for (const offset of old) await core.shared.ports.files.remove(snapshotLocation(core, offset).path);
   } catch (error) {

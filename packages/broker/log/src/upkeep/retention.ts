@@ -159,7 +159,7 @@ async function deleteBelow(core: LogCore, writer: GroupWriter, offset: number): 
   if (offset === core.offsets.end && core.segments.active.sizeBytes === 0) await createFile(core, core.segments.active);
   const gone = core.segments.below(offset);
   const { baseOffset } = core.segments.all[gone.length] ?? core.segments.active;
-  if (gone.length > 0) await makingRoom(core, gone, () => keepProducersAt(core, baseOffset));
+  if (gone.length > 0) await keepProducersAt(core, baseOffset);
   await makingRoom(core, gone, () => writePartitionFile(core, core.checkpoint, offset));
   core.offsets.raiseStart(offset);
   // Keep the leader epochs of records that only tiered storage has, because clients still ask for them.
