@@ -2,7 +2,7 @@
 import { messageOf, type Offset, succeeded } from '@ottla/base';
 import type { MirrorCheckpointReport, MirrorEndReport } from '@ottla/metadata-core';
 import { reportsPerCommandMax } from '../limits.ts';
-import { appendAbort } from './mirror-log.ts';
+import { appendAbort, endsInAborts } from './mirror-log.ts';
 import type { CopyContext, PartitionCopier } from './partition-copier.ts';
 
 export async function reportToMetadata(context: CopyContext, copiers: readonly PartitionCopier[]): Promise<void> {
@@ -15,7 +15,7 @@ async function changePhases(context: CopyContext, copiers: readonly PartitionCop
   const stopping: PartitionCopier[] = [];
   for (const copier of copiers) {
     if (copier.pendingStop !== undefined) stopping.push(copier);
-    const report = seal(context, copier);
+    const report = await seal(context, copier);
     if (report === undefined) continue;
     const reports = reportsByMirror.getOrInsert(copier.link, []);
     if (reports.length < reportsPerCommandMax) reports.push(report);
@@ -26,10 +26,11 @@ async function changePhases(context: CopyContext, copiers: readonly PartitionCop
 }
 
 /** Takes the next step of a partition that is being promoted. */
-function seal(context: CopyContext, copier: PartitionCopier): MirrorEndReport | undefined {
+async function seal(context: CopyContext, copier: PartitionCopier): Promise<MirrorEndReport | undefined> {
   const { partition, mirror } = copier;
   if (mirror?.phase !== 'promoting' || !partition.isLeader) return undefined;
   const { log, topicId, index, leaderEpoch, highWatermark } = partition;
+  const { endOffset } = log;
   // The promotion needs no source, so an earlier fetch failure must not be reported any more.
   copier.clearFailure();
   // Wait while the partition rejects markers, for example because the bucket may have records beyond the end of this log.
@@ -38,20 +39,25 @@ function seal(context: CopyContext, copier: PartitionCopier): MirrorEndReport | 
     copier.fail('The log of the leader takes no writes; see "ottla doctor".');
     return undefined;
   }
-  const step = context.rules.decideSealing({
-    stored: mirror.ends.get(index),
-    endOffset: log.endOffset,
-    highWatermark,
-    sourceEndOffset: copier.lag.sourceEndOffset,
-    producers: log.producers.describe(),
-    hadProducers: !log.producers.isBlank,
-    mayLackBatches:
-      partition.state.replicas.length > 1 &&
-      leaderEpoch > 0 &&
-      log.epochOfOffset((log.endOffset - 1) as Offset) !== leaderEpoch,
-  });
-  if (step.kind === 'report') return { topicId, partition: index, leaderEpoch, end: step.end };
+  const stored = mirror.ends.get(index);
   try {
+    // Other batches behind the stored end were copied, so that end is not the one of this log (FAULT-919).
+    const isDue = stored?.isSealed === false && highWatermark === endOffset;
+    const isForeign = isDue && !(await endsInAborts(partition, stored.endOffset as Offset));
+    if (partition.leaderEpoch !== leaderEpoch || log.endOffset !== endOffset) return undefined;
+    const step = context.rules.decideSealing({
+      stored: isForeign ? undefined : stored,
+      endOffset,
+      highWatermark,
+      sourceEndOffset: Math.max(copier.lag.sourceEndOffset, stored?.sourceEndOffset ?? -1),
+      producers: log.producers.describe(),
+      hadProducers: !log.producers.isBlank,
+      mayLackBatches:
+        partition.state.replicas.length > 1 &&
+        leaderEpoch > 0 &&
+        log.epochOfOffset((endOffset - 1) as Offset) !== leaderEpoch,
+    });
+    if (step.kind === 'report') return { topicId, partition: index, leaderEpoch, end: step.end };
     if (step.kind === 'abort')
       for (const producer of step.producers) appendAbort(context, partition, producer, log.endOffset);
   } catch (error) {

@@ -1,7 +1,14 @@
 /** A leader's reads and writes on a mirror partition, which is copied from another cluster and keeps the offsets of its source. */
 import { type BufferRef, type Offset, type ProducerId, releaseAll } from '@ottla/base';
 import type { Partition } from '@ottla/partitions';
-import { batchHeaderBytes, buildEndTransactionBatch, forEachBatch, setBatchLeaderEpoch } from '@ottla/record-batch';
+import {
+  batchHeaderBytes,
+  batchIsControl,
+  buildEndTransactionBatch,
+  forEachBatch,
+  readControlBatch,
+  setBatchLeaderEpoch,
+} from '@ottla/record-batch';
 import type { MirrorContext } from '../context.ts';
 import type { MarkedProducer } from '../core/sealing.ts';
 
@@ -39,6 +46,24 @@ export function appendAbort(
     { timestampMs: context.clock.wallMs(), crc32c: context.crc32c, baseOffset: offset as Offset },
   );
   void appendCopied(context, partition, marker, { writer: 'mirrorMarker' });
+}
+
+/** Whether the log reaches `from`, and has nothing but abort markers from there on. */
+export async function endsInAborts({ log, records }: Partition, from: Offset): Promise<boolean> {
+  const { endOffset } = log;
+  let hasOthers = endOffset < from;
+  for (let startOffset = from; startOffset < endOffset && !hasOthers;) {
+    const read = await records.read({ startOffset, endOffsetMax: endOffset, bytesMax: 1, minOneBatch: true });
+    if (read.kind === 'damaged') throw new Error(read.message);
+    if (read.kind === 'outOfRange' || read.bytes === 0) throw new Error('the log has changed meanwhile');
+    for (const bytes of read.chunks)
+      forEachBatch(bytes, (at) => {
+        hasOthers ||= !batchIsControl(bytes, at) || readControlBatch(bytes, at).kind !== 'abort';
+      });
+    releaseAll(read.bufferRefs);
+    startOffset = read.nextOffset;
+  }
+  return !hasOthers;
 }
 
 /** The header of the last batch, from the bucket if necessary; undefined if the partition has no records. */

@@ -11,7 +11,7 @@ import { type ProducerDescription, resetProducerId } from '@ottla/log';
 import type { MirrorEnd } from '@ottla/metadata-core';
 
 export interface SealingFacts {
-  /** From the metadata. */
+  /** From the metadata. Undefined also if it is the end of another log: a replica that had copied up to 64 may lead after 23 was stored. */
   readonly stored: MirrorEnd | undefined;
   readonly endOffset: number;
   readonly highWatermark: number;
@@ -37,7 +37,7 @@ export type SealingStep =
 export const producerReset: MarkedProducer = Object.freeze({ producerId: resetProducerId, producerEpoch: 0 });
 
 export function decideSealing(facts: SealingFacts): SealingStep {
-  const { stored, endOffset, producers, hadProducers } = facts;
+  const { stored, endOffset, sourceEndOffset, producers, hadProducers } = facts;
   assert(facts.highWatermark <= endOffset, 'only copied batches are committed');
   if (stored?.isSealed === true || facts.highWatermark < endOffset) return { kind: 'wait' };
   const open = producers.filter(({ transactionStartOffset }) => transactionStartOffset >= 0);
@@ -45,14 +45,14 @@ export function decideSealing(facts: SealingFacts): SealingStep {
     hadProducers || open.length === 0,
     'a partition that is sealed without markers has no open transaction (INV-MIRROR-2)',
   );
-  if (stored !== undefined) {
-    const abortsLeft = stored.endOffset + stored.abortedTransactions - endOffset;
-    if (abortsLeft === open.length) return { kind: 'abort', producers: [...open, producerReset] };
-    if (abortsLeft === -1 && hadProducers && producers.length === 0)
-      return { kind: 'report', end: { ...stored, isSealed: true } };
-  }
-  // A stored end that the markers do not explain is that of another log. Say it is 23, and this replica had copied up to 64 (FAULT-919).
-  const sourceEndOffset = Math.max(facts.sourceEndOffset, stored?.sourceEndOffset ?? -1);
-  const isSealed = !hadProducers && !facts.mayLackBatches;
-  return { kind: 'report', end: { endOffset, sourceEndOffset, abortedTransactions: open.length, isSealed } };
+  const needsMarkers = hadProducers || facts.mayLackBatches;
+  if (stored === undefined)
+    return {
+      kind: 'report',
+      end: { endOffset, sourceEndOffset, abortedTransactions: open.length, isSealed: !needsMarkers },
+    };
+  const hasReset = producers.length === 0 && endOffset > stored.endOffset + stored.abortedTransactions;
+  return hasReset
+    ? { kind: 'report', end: { ...stored, isSealed: true } }
+    : { kind: 'abort', producers: [...open, producerReset] };
 }

@@ -172,31 +172,38 @@ test('M1, M3, M16: a promotion aborts open transactions, and a new producer with
   expect([...(await contents(target)).visible]).toEqual([0, 4]);
 });
 
-test('FAULT-919: a promotion stores the right end if a replica with more batches leads later', async () => {
-  await create(target, {}, { replicationFactor: 2, sourceTopicId: await create(source) });
-  await write(['a'], { producerId: 0 });
-  await until(() => target.replicas('t').every(({ highWatermark }) => highWatermark === 1));
-  const longer = leader(target);
-  const { hosts } = target.cluster;
-  const isolate = ({ state }: Partition): (() => void) => {
-    const own = hosts[state.leader - 1] as string;
-    return target.cluster.stall(hosts.flatMap((host) => [[own, host] as const, [host, own] as const]));
-  };
-  const reconnect = isolate(longer);
-  await write(['b'], { producerId: 1, transactional: true });
-  await until(() => longer.log.endOffset === 2 && leader(target) !== longer);
+test.each(['record', 'commit'])(
+  'FAULT-919: a promotion corrects its end if a replica with a further %s leads later',
+  async (further) => {
+    await create(target, {}, { replicationFactor: 2, sourceTopicId: await create(source) });
+    await write(['a'], { producerId: 0, transactional: true });
+    await until(() => target.replicas('t').every(({ highWatermark }) => highWatermark === 1));
+    const longer = leader(target);
+    const { hosts } = target.cluster;
+    const isolate = ({ state }: Partition): (() => void) => {
+      const own = hosts[state.leader - 1] as string;
+      return target.cluster.stall(hosts.flatMap((host) => [[own, host] as const, [host, own] as const]));
+    };
+    const reconnect = isolate(longer);
+    if (further === 'record') await write(['b']);
+    else appendMarker(leader(source), 0, 'commit', nowMs());
+    await until(() => longer.log.endOffset === 2 && leader(target) !== longer);
 
-  await settle(target.change({ kind: 'promote', topicIds: [longer.topicId] }));
-  await control.pass(2000);
-  machineOf(target).kill();
-  reconnect();
-  await until(() => leader(target) === longer && longer.leaderEpoch > 1);
-  await settle(target.cluster.up());
-  await until(() => leader(target).mode.kind === 'open');
+    await settle(target.change({ kind: 'promote', topicIds: [longer.topicId] }));
+    await control.pass(2000);
+    machineOf(target).kill();
+    reconnect();
+    await until(() => leader(target) === longer && longer.leaderEpoch > 1);
+    await settle(target.cluster.up());
+    await until(() => leader(target).mode.kind === 'open');
 
-  expect(target.topic('t')?.mirror?.ends.get(0)).toMatchObject({ endOffset: 2, abortedTransactions: 1 });
-  expect(leader(target).log.producers.describe()).toEqual([]);
-});
+    expect(target.topic('t')?.mirror?.ends.get(0)).toMatchObject({
+      endOffset: 2,
+      abortedTransactions: further === 'record' ? 1 : 0,
+    });
+    expect(leader(target).log.producers.describe()).toEqual([]);
+  },
+);
 
 test('compaction keeps the marker that resets the producers', async () => {
   await mirror(compacted);
