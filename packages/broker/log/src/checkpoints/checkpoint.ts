@@ -5,16 +5,14 @@
  * INV-PLOG-3: the recovery offset in the partition file is never above what was synced before the file was written.
  */
 import { FileSystemError, messageOf } from '@ottla/base';
-import { isOutOfFiles } from '../files/file-shortage.ts';
-import { epochFileName, partitionFileName, temporarySuffix } from '../files/paths.ts';
-import { removeIfPresent, type SideFileLocation, writeSideFile } from '../files/side-file.ts';
+import { epochFileName, partitionFileName } from '../files/paths.ts';
+import { type SideFileLocation, writeSideFile } from '../files/side-file.ts';
 import { SNAPSHOTS_KEPT } from '../limits.ts';
 import type { Checkpoint, LogCore } from '../log-core.ts';
 import type { ProducerSnapshot } from '../producers/producer-states.ts';
 import { segmentRow } from '../segments/segment.ts';
-import { makingRoom } from '../writing/deletion.ts';
 import { indexLocation } from './load-index.ts';
-import { loadProducers, snapshotLocation, snapshotOffsets } from './load-producers.ts';
+import { snapshotLocation, snapshotOffsets } from './load-producers.ts';
 import { epochFormat, type PartitionFile, partitionFormat, snapshotFormat } from './side-files.ts';
 import { persistAborted } from './transaction-index.ts';
 
@@ -128,28 +126,6 @@ async function closeDone(core: LogCore): Promise<void> {
     core.shared.indexCache.used(segment);
     if (segment.abortedCount > 0) segment.aborted = undefined;
     await file?.close();
-  }
-}
-
-/**
- * Makes sure that the producer states can be loaded without the batches below `offset`, where a segment ends, before these are deleted.
- * With snapshots at 143 and 164, a truncation to 157 needs the batches from 143 on. So their deletion leaves a snapshot at 157 (FAULT-918).
- */
-export async function keepProducersAt(core: LogCore, offset: number): Promise<void> {
-  if (core.producers.isBlank) return;
-  const lowestEnd = Math.max(offset, Math.min(core.settledEnd, core.checkpoint.offset));
-  const location = snapshotLocation(core, offset);
-  try {
-    if ((await snapshotOffsets(core)).some((at) => offset <= at && at <= lowestEnd)) return;
-    const producers = await loadProducers(core, offset, offset);
-    // This forgets the transactions that have ended.
-    producers.firstUnstableOffset(offset);
-    await makingRoom(core, [], () => writeSideFile(location, snapshotFormat, producers.toSnapshot()));
-  } catch (error) {
-    // The deletion goes on, because it may be the only way out of a full volume, or to get rid of an unreadable segment.
-    if (!(error instanceof FileSystemError) || isOutOfFiles(error)) throw error;
-    core.shared.ports.logger.warn('producers.snapshot_not_written', { path: location.path, reason: messageOf(error) });
-    await removeIfPresent(location.files, location.path + temporarySuffix);
   }
 }
 

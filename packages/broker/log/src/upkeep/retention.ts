@@ -3,7 +3,7 @@
  * decreases. Files are renamed first and removed after a delay, because reads may still use them.
  */
 import { expiryMs, FileSystemError, messageOf, WorkerError } from '@ottla/base';
-import { keepProducersAt, makeCheckpoint, writePartitionFile } from '../checkpoints/checkpoint.ts';
+import { makeCheckpoint, writePartitionFile } from '../checkpoints/checkpoint.ts';
 import { indexOf } from '../checkpoints/load-index.ts';
 import type { Advance, DeletionFacts, DeletionRequest, Starts, StoredSegment } from '../deletion/facts.ts';
 import { piecesOf } from '../deletion/pieces.ts';
@@ -12,6 +12,7 @@ import { findRecord, visitBatches } from '../reading/record-scan.ts';
 import type { Segment } from '../segments/segment.ts';
 import { makingRoom, renameSegment } from '../writing/deletion.ts';
 import type { GroupWriter } from '../writing/group-writer.ts';
+import { keepProducersAt } from '../writing/keep-producers.ts';
 import { rollSegment } from '../writing/roll.ts';
 
 /** Decides the new start offsets from the log's current state. It changes nothing. */

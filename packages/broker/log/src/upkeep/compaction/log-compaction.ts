@@ -5,7 +5,7 @@
  * INV-PLOG-10: a tombstone is removed only after all older records of its key. So the oldest segments come first.
  */
 import { FileSystemError, messageOf, WorkerError } from '@ottla/base';
-import { keepProducersAt, makeCheckpoint, writePartitionFile } from '../../checkpoints/checkpoint.ts';
+import { makeCheckpoint, writePartitionFile } from '../../checkpoints/checkpoint.ts';
 import { abortedBetween } from '../../checkpoints/transaction-index.ts';
 import { checkLog } from '../../damage/check-batches.ts';
 import { damageOf } from '../../damage/damage-file.ts';
@@ -14,6 +14,7 @@ import type { LogCore } from '../../log-core.ts';
 import type { Segment } from '../../segments/segment.ts';
 import { removeDue } from '../../writing/deletion.ts';
 import type { GroupWriter } from '../../writing/group-writer.ts';
+import { keepProducersAt } from '../../writing/keep-producers.ts';
 import { rollSegment } from '../../writing/roll.ts';
 import { quietly } from '../log-upkeep.ts';
 import { findLatestOffsets } from './build-map.ts';
