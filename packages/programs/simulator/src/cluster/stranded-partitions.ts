@@ -11,11 +11,14 @@
  * The simulated operator elects only in partitions that have never committed a record. Any other partition without a leader fails the run.
  */
 import type { PartitionIndex } from '@ottla/base';
+import type { PartitionLog } from '@ottla/log';
 import { completeReplicas } from '@ottla/metadata-core';
 import type { Member } from './cluster.ts';
 import type { MembershipOptions } from './membership.ts';
 
 export class StrandedPartitions {
+  /** Each log that was ever open. A machine hides its node as soon as it begins to stop, and that node may still commit records. */
+  readonly #logs = new Set<PartitionLog>();
   /** The partitions that have committed a record, as `topicId/index`. */
   readonly #withCommittedRecords = new Set<string>();
   /** The complete replicas of the partitions whose logs were compared, until they have two again. Empty during the comparison. */
@@ -39,8 +42,9 @@ export class StrandedPartitions {
   /** Notes which partitions have committed records or compare logs, and elects a leader in those that wait for a lost broker. */
   inspect({ cluster, note }: MembershipOptions): void {
     for (const { machine } of cluster.all)
-      for (const { topicId, partition, highWatermark } of machine.node?.logs.logs.values() ?? [])
-        if (highWatermark > 0) this.#withCommittedRecords.add(`${topicId}/${partition}`);
+      for (const log of machine.node?.logs.logs.values() ?? []) this.#logs.add(log);
+    for (const { topicId, partition, highWatermark } of this.#logs)
+      if (highWatermark > 0) this.#withCommittedRecords.add(`${topicId}/${partition}`);
     const metadata = cluster.members.find(({ machine }) => machine.node !== undefined)?.machine.node?.metadata;
     if (metadata === undefined) return;
     const compared = new Set(this.#compared.keys());
