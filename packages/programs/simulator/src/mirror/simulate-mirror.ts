@@ -101,6 +101,8 @@ class MirrorSimulation {
     await this.#within('recovery', Promise.all([...injectors.map((injector) => injector.heal()), ...work]));
     await this.#until('full-isr', () => unsettled(this.#source.cluster.members, this.#keys));
     if (!isForced) {
+      // A frozen node may pass on a request to pause when it wakes up, long after the operator has repeated it elsewhere and resumed.
+      if (this.#target.isMirrorPaused) await this.#setPaused(false);
       await this.#until('mirror-liveness', () => this.#firstProblem((one) => this.#whyBehind(one)));
       await this.#checkReplicas();
       if (this.#chance.chance(0.3)) await this.#emptyIdleSource();
@@ -182,17 +184,19 @@ class MirrorSimulation {
   /** One partition gets a last batch and loses all records while the mirror is paused. No later batch tells the copy its offsets. */
   async #emptyIdleSource(): Promise<void> {
     const one = this.#chance.pick(this.#partitions);
-    const setPaused = (isPaused: boolean): Promise<void> =>
-      this.#within('pause', this.#target.change({ kind: 'update', definition: { isPaused } }));
     this.#history.tally.add('source-emptied');
-    await setPaused(true);
+    await this.#setPaused(true);
     const leader = this.#source.leader(one.topic, one.index);
     if (leader !== undefined) one.write(leader, this.#chance, this.#control.time.clock.wallMs());
     await this.#until('full-isr', () => unsettled(this.#source.cluster.members, this.#keys));
     this.#observe(one);
     if (leader?.isLeader === true) await this.#within('deletion', one.deleteBefore(leader, one.endOffset));
-    await setPaused(false);
+    await this.#setPaused(false);
     await this.#until('mirror-liveness', () => this.#whyBehind(one));
+  }
+
+  #setPaused(isPaused: boolean): Promise<void> {
+    return this.#within('pause', this.#target.change({ kind: 'update', definition: { isPaused } }));
   }
 
   async #promote(): Promise<void> {

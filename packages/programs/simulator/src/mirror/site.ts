@@ -95,6 +95,10 @@ export class Site {
     return this.#processes.size > 0;
   }
 
+  get isMirrorPaused(): boolean {
+    return this.image.links.get(mirrorName)?.isPaused === true;
+  }
+
   get image(): MetadataImage {
     return this.cluster.image;
   }
