@@ -134,7 +134,10 @@ export class JobOperator extends JobClient {
     // A job behind an open transaction is not decided yet.
     const job = await this.queue.getJob(id as string);
     if (twin?.id === undefined || !unfinished.includes(job?.state) || job?.waitsFor === 'transaction') return;
-    if (unfinished.includes((await this.queue.getJob(twin.id))?.state))
+    const earlier = await this.queue.getJob(twin.id);
+    // A cancelled job stays active until its handler has stopped, and a new one with its id waits for that (docs/reference/queues.md).
+    if (earlier?.waitsFor === 'cancellation' && job?.state !== 'active') return;
+    if (unfinished.includes(earlier?.state))
       this.setting.history.violations.push({
         invariant: 'kept-duplicate',
         message: `jobs ${twin.id} and ${id} are both unfinished`,
