@@ -104,6 +104,18 @@ function ofEnding(run: Run, { job, cancel, problems, attempts }: Trace, referenc
         `cancellation: the cancelled job is ${job?.state}`,
     ];
   }
+  // A cancellation waits for a `waitFor` with `cleanUp`. After `closeSignals` that can never end, so it is refused (docs/reference/steps.md).
+  const isRefused =
+    cancel !== undefined &&
+    calls.some(({ kind }) => kind === 'closeSignals') &&
+    calls.some(
+      (node) =>
+        node.kind === 'waitFor' &&
+        node.cleanUp === true &&
+        node.timeout === undefined &&
+        job?.error?.startsWith(`step ${node.name} is refused`) === true,
+    );
+  if (ending === undefined && isRefused && job?.state === 'dead') return [];
   if (ending === undefined)
     return [job?.state !== 'active' && job?.state !== 'delayed' && `ending: the job is ${job?.state} before its end`];
   let states = 'result' in ending ? ['completed'] : ['dead'];
