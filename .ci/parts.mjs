@@ -183,7 +183,7 @@ const furtherParts = [
   // FAULT-917. In the second seed, deleted segments leave no room for a replica.
   simulation('balancer', '1-16', [1452306180, 1321660509]),
   simulation('keys', '1-30'),
-  simulation('transfers', '1-40'),
+  simulation('transfers', '1-40', [948399685]),
   simulation('deletion', '1-16'),
   // FAULT-902, FAULT-903, two for FAULT-904, and FAULT-914. In the last one, the twin must read from the bucket.
   simulation('tiers', '1-16', [32001054, 4035347, 31000008, 32001066, 2001496971, 1571466742, 927127104]),

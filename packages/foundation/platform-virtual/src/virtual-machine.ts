@@ -89,6 +89,7 @@ export class VirtualMachine<Node extends { stop(): Promise<void> }> {
   /** Defined while a process starts, runs or stops. */
   #life: Life | undefined;
   #node: Node | undefined;
+  #isStopping = false;
   #starts = 0;
   #ended: Promise<void> = Promise.resolve();
   #reportEnd: () => void = () => undefined;
@@ -110,6 +111,11 @@ export class VirtualMachine<Node extends { stop(): Promise<void> }> {
 
   /** Undefined while the node is down, starts or stops. */
   get node(): Node | undefined {
+    return this.#isStopping ? undefined : this.#node;
+  }
+
+  /** Like `node`, but also while it stops. A leader that waits for a successor still changes its ISR and commits records. */
+  get workingNode(): Node | undefined {
     return this.#node;
   }
 
@@ -179,11 +185,11 @@ export class VirtualMachine<Node extends { stop(): Promise<void> }> {
 
   /** Stops the node cleanly, and ends its process even if that fails. Returns false, and does nothing, unless the node is up. */
   async stop(): Promise<boolean> {
-    const node = this.#node;
+    const { node } = this;
     const life = this.#life;
     if (node === undefined || life === undefined) return false;
     this.#note('stop');
-    this.#node = undefined;
+    this.#isStopping = true;
     try {
       await Promise.race([life.guard(node.stop()), this.#ended]);
     } catch (error) {
@@ -265,6 +271,7 @@ export class VirtualMachine<Node extends { stop(): Promise<void> }> {
     life?.end();
     this.#life = undefined;
     this.#node = undefined;
+    this.#isStopping = false;
     this.#options.network.crashHost(this.host);
     if (life !== undefined) this.#options.rpc.ended(life);
     this.#reportEnd();

@@ -36,7 +36,7 @@ export class NewestStates {
 
   of(key: PartitionKey): PartitionState | undefined {
     for (const member of this.#members) {
-      const topics = member.machine.node?.metadata.image().topics;
+      const topics = member.machine.workingNode?.metadata.image().topics;
       if (topics === undefined || topics === this.#seen.get(member)) continue;
       this.#seen.set(member, topics);
       this.#take(topics);
