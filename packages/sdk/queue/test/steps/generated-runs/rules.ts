@@ -113,7 +113,7 @@ function ofEnding(run: Run, { job, cancel, problems, attempts }: Trace, referenc
         node.kind === 'waitFor' &&
         node.cleanUp === true &&
         node.timeout === undefined &&
-        job?.error?.startsWith(`step ${node.name} is refused`) === true,
+        job?.error?.startsWith(`step ${node.name} is refused: it waits without a timeout`) === true,
     );
   if (ending === undefined && isRefused && job?.state === 'dead') return [];
   if (ending === undefined)
