@@ -130,7 +130,7 @@ async function closeDone(core: LogCore): Promise<void> {
 }
 
 /**
- * Removes old producer snapshots. The newest one at or below the high watermark stays, because a follower may be truncated to there. The
+ * Removes old producer snapshots. The newest one at or below the lowest end that a truncation can leave stays. The
  * older ones are not needed, so it does no harm if their removal fails.
  */
 async function removeOldSnapshots(core: LogCore): Promise<void> {

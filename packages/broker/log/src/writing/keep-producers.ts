@@ -8,7 +8,7 @@ import type { LogCore } from '../log-core.ts';
 import { makingRoom } from './deletion.ts';
 
 /**
- * Makes sure that the producer states can be loaded without the batches below `offset`, where a segment ends, before these are deleted.
+ * Writes a snapshot if the producer states need the batches below `offset`, where a segment ends, and logs a warning if that fails.
  * With snapshots at 143 and 164, a truncation to 157 needs the batches from 143 on. So their deletion leaves a snapshot at 157 (FAULT-918).
  */
 export async function keepProducersAt(core: LogCore, offset: number): Promise<void> {

@@ -40,26 +40,32 @@ async function seal(context: CopyContext, copier: PartitionCopier): Promise<Mirr
     return undefined;
   }
   const stored = mirror.ends.get(index);
+  // Other batches behind the stored end were copied, so that end is not the one of this log (FAULT-919).
+  const isDue = stored?.isSealed === false && highWatermark === endOffset;
+  let isForeign: boolean;
   try {
-    // Other batches behind the stored end were copied, so that end is not the one of this log (FAULT-919).
-    const isDue = stored?.isSealed === false && highWatermark === endOffset;
-    const isForeign = isDue && !(await endsInAborts(partition, stored.endOffset as Offset));
-    if (partition.leaderEpoch !== leaderEpoch || log.endOffset !== endOffset) return undefined;
-    const step = context.rules.decideSealing({
-      stored: isForeign ? undefined : stored,
-      endOffset,
-      highWatermark,
-      sourceEndOffset: Math.max(copier.lag.sourceEndOffset, stored?.sourceEndOffset ?? -1),
-      producers: log.producers.describe(),
-      hadProducers: !log.producers.isBlank,
-      mayLackBatches:
-        partition.state.replicas.length > 1 &&
-        leaderEpoch > 0 &&
-        log.epochOfOffset((endOffset - 1) as Offset) !== leaderEpoch,
-    });
-    if (step.kind === 'report') return { topicId, partition: index, leaderEpoch, end: step.end };
-    if (step.kind === 'abort')
-      for (const producer of step.producers) appendAbort(context, partition, producer, log.endOffset);
+    isForeign = isDue && !(await endsInAborts(partition, stored.endOffset as Offset));
+  } catch (error) {
+    copier.fail(`The promotion cannot read the end of the copy: ${messageOf(error)}.`);
+    return undefined;
+  }
+  if (partition.leaderEpoch !== leaderEpoch || log.endOffset !== endOffset) return undefined;
+  const step = context.rules.decideSealing({
+    stored: isForeign ? undefined : stored,
+    endOffset,
+    highWatermark,
+    sourceEndOffset: Math.max(copier.lag.sourceEndOffset, stored?.sourceEndOffset ?? -1),
+    producers: log.producers.describe(),
+    hadProducers: !log.producers.isBlank,
+    mayLackBatches:
+      partition.state.replicas.length > 1 &&
+      leaderEpoch > 0 &&
+      log.epochOfOffset((endOffset - 1) as Offset) !== leaderEpoch,
+  });
+  if (step.kind === 'wait') return undefined;
+  if (step.kind === 'report') return { topicId, partition: index, leaderEpoch, end: step.end };
+  try {
+    for (const producer of step.producers) appendAbort(context, partition, producer, log.endOffset);
   } catch (error) {
     copier.fail(`The markers of the promotion were not stored: ${messageOf(error)}.`);
   }

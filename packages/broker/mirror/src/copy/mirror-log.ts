@@ -2,8 +2,10 @@
 import { type BufferRef, type Offset, type ProducerId, releaseAll } from '@ottla/base';
 import type { Partition } from '@ottla/partitions';
 import {
+  batchBaseOffset,
   batchHeaderBytes,
   batchIsControl,
+  batchRecordCount,
   buildEndTransactionBatch,
   forEachBatch,
   readControlBatch,
@@ -48,22 +50,28 @@ export function appendAbort(
   void appendCopied(context, partition, marker, { writer: 'mirrorMarker' });
 }
 
-/** Whether the log reaches `from`, and has nothing but abort markers from there on. */
+/**
+ * Whether the log contains `from`, and has an abort marker at each offset from there on, as a promotion writes them. A marker behind a gap is
+ * not one of these: the copy writes it to skip what the source has deleted.
+ */
 export async function endsInAborts({ log, records }: Partition, from: Offset): Promise<boolean> {
   const { endOffset } = log;
-  let hasOthers = endOffset < from;
-  for (let startOffset = from; startOffset < endOffset && !hasOthers;) {
+  if (from < records.startOffset || from > endOffset) return false;
+  for (let startOffset = from; startOffset < endOffset; startOffset++) {
     const read = await records.read({ startOffset, endOffsetMax: endOffset, bytesMax: 1, minOneBatch: true });
     if (read.kind === 'damaged') throw new Error(read.message);
     if (read.kind === 'outOfRange' || read.bytes === 0) throw new Error('the log has changed meanwhile');
-    for (const bytes of read.chunks)
-      forEachBatch(bytes, (at) => {
-        hasOthers ||= !batchIsControl(bytes, at) || readControlBatch(bytes, at).kind !== 'abort';
-      });
+    const batch = read.chunks[0] as Uint8Array;
+    const isAbort = batchBaseOffset(batch, 0) === startOffset && isAbortMarker(batch);
     releaseAll(read.bufferRefs);
-    startOffset = read.nextOffset;
+    if (!isAbort) return false;
   }
-  return !hasOthers;
+  return true;
+}
+
+/** Compaction on the source may have left only the header of a marker. */
+function isAbortMarker(batch: Uint8Array): boolean {
+  return batchIsControl(batch, 0) && batchRecordCount(batch, 0) > 0 && readControlBatch(batch, 0).kind === 'abort';
 }
 
 /** The header of the last batch, from the bucket if necessary; undefined if the partition has no records. */

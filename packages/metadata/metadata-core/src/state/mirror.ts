@@ -63,7 +63,7 @@ export interface MirrorCheckpoint {
   readonly skippedEndOffset: number;
 }
 
-/** The end of the copied records of a partition. It is stored before the first own marker is appended, and never changes. */
+/** The end of the copied records of a partition. It is stored before the first own marker is appended. Until it is sealed, a later leader with more batches corrects it. */
 export interface MirrorEnd {
   readonly endOffset: number;
   /** The last end of the source that the leader has seen; -1 if it has seen none. */

@@ -1,5 +1,13 @@
 /** Two whole clusters on virtual time. Each test creates the topic `t` anew. */
-import { type BrokerId, ErrorCode, noTopicId, type Offset, type PartitionIndex, type TopicId } from '@ottla/base';
+import {
+  type BrokerId,
+  ErrorCode,
+  noTopicId,
+  type Offset,
+  type PartitionIndex,
+  type ProducerId,
+  type TopicId,
+} from '@ottla/base';
 import { type BrokerServices, nodeCaller, type ProduceResult, topicNamed } from '@ottla/broker';
 import { ApiKey } from '@ottla/kafka-protocol';
 import { resetProducerId } from '@ottla/log';
@@ -7,7 +15,7 @@ import type { NewTopic } from '@ottla/metadata-core';
 import type { PartitionCopy } from '@ottla/mirror';
 import type { Partition } from '@ottla/partitions';
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
-import { RecordBatchBuilder, setBatchLeaderEpoch } from '@ottla/record-batch';
+import { buildEndTransactionBatch, RecordBatchBuilder, setBatchLeaderEpoch, sliceBatch } from '@ottla/record-batch';
 import { createSeededRandomness } from '@ottla/testing';
 import { afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { withVersions } from '../../../../broker/kafka-source/test/support.ts';
@@ -172,9 +180,44 @@ test('M1, M3, M16: a promotion aborts open transactions, and a new producer with
   expect([...(await contents(target)).visible]).toEqual([0, 4]);
 });
 
-test.each(['record', 'commit'])(
-  'FAULT-919: a promotion corrects its end if a replica with a further %s leads later',
-  async (further) => {
+/** An abort marker of producer 5, of which compaction has left the header. */
+function emptiedMarkerAt(baseOffset: number): Uint8Array {
+  const marker = buildEndTransactionBatch(
+    { kind: 'abort', coordinatorEpoch: 0 },
+    { producerId: 5 as ProducerId, producerEpoch: 0 },
+    { timestampMs: nowMs(), crc32c: nodeCrc32c, baseOffset: baseOffset as Offset },
+  );
+  setBatchLeaderEpoch(marker, 0, leader(source).leaderEpoch);
+  return sliceBatch(marker, 0, [], nodeCrc32c);
+}
+
+test.each<{ further: string; extend: () => unknown; endOffset: number; abortedTransactions: number }>([
+  { further: 'record', extend: () => write(['b']), endOffset: 2, abortedTransactions: 1 },
+  {
+    further: 'commit',
+    extend: () => appendMarker(leader(source), 0, 'commit', nowMs()),
+    endOffset: 2,
+    abortedTransactions: 0,
+  },
+  {
+    further: 'emptied marker',
+    extend: () => appendAtOffsets(leader(source), emptiedMarkerAt(1), nowMs()),
+    endOffset: 2,
+    abortedTransactions: 1,
+  },
+  {
+    further: 'skip',
+    extend: async () => {
+      appendMarker(leader(source), 0, 'commit', nowMs());
+      await write(['b', 'c']);
+      await deleteBefore(4);
+    },
+    endOffset: 4,
+    abortedTransactions: 0,
+  },
+])(
+  'FAULT-919: a promotion corrects its end if a replica with a further $further leads later',
+  async ({ extend, endOffset, abortedTransactions }) => {
     await create(target, {}, { replicationFactor: 2, sourceTopicId: await create(source) });
     await write(['a'], { producerId: 0, transactional: true });
     await until(() => target.replicas('t').every(({ highWatermark }) => highWatermark === 1));
@@ -184,10 +227,13 @@ test.each(['record', 'commit'])(
       const own = hosts[state.leader - 1] as string;
       return target.cluster.stall(hosts.flatMap((host) => [[own, host] as const, [host, own] as const]));
     };
+    await pause(true);
+    await extend();
+    void target.change({ kind: 'update', definition: { isPaused: false } });
+    await control.time.runUntil(() => longer.log.endOffset === endOffset, 30_000);
     const reconnect = isolate(longer);
-    if (further === 'record') await write(['b']);
-    else appendMarker(leader(source), 0, 'commit', nowMs());
-    await until(() => longer.log.endOffset === 2 && leader(target) !== longer);
+    await until(() => leader(target) !== longer);
+    expect(leader(target).log.endOffset).toBe(1);
 
     await settle(target.change({ kind: 'promote', topicIds: [longer.topicId] }));
     await control.pass(2000);
@@ -197,10 +243,7 @@ test.each(['record', 'commit'])(
     await settle(target.cluster.up());
     await until(() => leader(target).mode.kind === 'open');
 
-    expect(target.topic('t')?.mirror?.ends.get(0)).toMatchObject({
-      endOffset: 2,
-      abortedTransactions: further === 'record' ? 1 : 0,
-    });
+    expect(target.topic('t')?.mirror?.ends.get(0)).toMatchObject({ endOffset, abortedTransactions });
     expect(leader(target).log.producers.describe()).toEqual([]);
   },
 );
