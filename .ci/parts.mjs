@@ -185,8 +185,8 @@ const furtherParts = [
   simulation('keys', '1-30'),
   simulation('transfers', '1-40', [948399685]),
   simulation('deletion', '1-16'),
-  // FAULT-902, FAULT-903, two for FAULT-904, and FAULT-914. In the last one, the twin must read from the bucket.
-  simulation('tiers', '1-16', [32001054, 4035347, 31000008, 32001066, 2001496971, 1571466742, 927127104]),
+  // FAULT-902, FAULT-903, two for FAULT-904, FAULT-914, a twin that must read from the bucket, FAULT-918, and FAULT-920.
+  simulation('tiers', '1-16', [32001054, 4035347, 31000008, 32001066, 2001496971, 1571466742, 927127104, 1005416580]),
   // FAULT-901 and FAULT-905.
   simulation('mirror', '1-40', [31000273, 1022926709, 792466852]),
   simulation('standby', '1-10'),

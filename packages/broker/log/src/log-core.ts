@@ -160,6 +160,7 @@ export class LogCore {
   }
 
   replaceProducers(producers: ProducerStates): void {
+    producers.takeRefused(this.#producers);
     this.#producers = producers;
   }
 

@@ -148,15 +148,23 @@ export class ProducerStates {
   }
 
   /**
-   * The end of the log was truncated. `before` is the state before that. Producers that are unknown now must send the
+   * The log was truncated to `end`. `before` is the state before that. Producers that are unknown now must send the
    * removed batches again.
    */
-  noteTakenBack(before: ProducerStates): void {
+  noteTakenBack(before: ProducerStates, end: number): void {
     for (const { producerId, epoch: producerEpoch, batches } of before.#entries.values()) {
-      const [first] = batches;
+      const first = batches.find(({ startOffset }) => startOffset >= end);
       if (first !== undefined) this.#rememberRefused({ producerId, producerEpoch, baseSequence: first.baseSequence });
     }
+  }
+
+  /** These states replace `before`. No snapshot or batch tells of the rejected batches, so they are taken from there (FAULT-920). */
+  takeRefused(before: ProducerStates): void {
     for (const [producerId, refused] of before.#refused ?? []) this.#rememberRefused({ producerId, ...refused });
+  }
+
+  forgetRefused(): void {
+    this.#refused = undefined;
   }
 
   /** Batches are missing in this log. They may contain the state of any producer that is unknown here. */
