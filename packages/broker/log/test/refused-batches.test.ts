@@ -34,29 +34,11 @@ it.each<[string, (log: PartitionLog) => Promise<unknown>]>([
   ]);
 });
 
-it.each([0, 1])('a truncation to %i removes the batch itself, whose retry was refused', async (offset) => {
+it('a standby that is cut back asks for no batch that the primary has acknowledged', async () => {
   const rig = new Rig();
   const log = await rig.log();
-  if (offset > 0) await rig.store(log, numbered(0, 2));
-  await rig.store(log, numbered(0));
-  log.producers.noteRefused(numbered(0));
-
-  await rig.run(log.truncateTo(offset as Offset));
-
-  expect([1, 0, 1].map((sequence) => rig.append(log, numbered(sequence)).kind)).toEqual([
-    'refused',
-    'appended',
-    'appended',
-  ]);
-});
-
-it('a truncation to the start asks for no batch that was committed and deleted', async () => {
-  const rig = new Rig();
-  const log = await rig.log();
-  await rig.store(log, numbered(0));
   await rig.store(log, numbered(0, 2));
-  log.noteHighWatermark(1 as Offset);
-  await rig.run(log.deleteRecordsBefore(1 as Offset));
+  await rig.store(log, numbered(0));
 
   await rig.run(log.truncateTo(1 as Offset));
 

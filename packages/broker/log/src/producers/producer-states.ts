@@ -148,12 +148,12 @@ export class ProducerStates {
   }
 
   /**
-   * The log was truncated to `end`. `before` is the state before that. Producers that are unknown now must send the
+   * The end of the log was truncated. `before` is the state before that. Producers that are unknown now must send the
    * removed batches again.
    */
-  noteTakenBack(before: ProducerStates, end: number): void {
+  noteTakenBack(before: ProducerStates): void {
     for (const { producerId, epoch: producerEpoch, batches } of before.#entries.values()) {
-      const first = batches.find(({ startOffset }) => startOffset >= end);
+      const [first] = batches;
       if (first !== undefined) this.#rememberRefused({ producerId, producerEpoch, baseSequence: first.baseSequence });
     }
   }

@@ -24,13 +24,11 @@ export async function truncateLog(core: LogCore, writer: GroupWriter, offset: nu
     const end =
       offset <= localStart ? offset : await waitingForFilesAndSpace(core, () => wholeBatchesEnd(core, offset));
     writer.drop();
-    const before = core.producers;
     if (end <= localStart || (await dependsOnLater(core, end))) await emptyLog(core, Math.min(offset, start));
     else {
       moveEnd(core, end);
       await waitingForFilesAndSpace(core, () => truncateFilesAt(core, end));
     }
-    core.producers.noteTakenBack(before, end);
     return core.offsets.end;
   });
 }
@@ -60,10 +58,10 @@ export async function startLogAt(
 ): Promise<void> {
   await rewind(core, writer, -1, async () => {
     writer.drop();
-    await emptyLog(core, offset);
     // The skipped batches may contain the retry of a refused one, and only a history would tell.
-    if (history === undefined) core.producers.forgetRefused();
-    else await waitingForFilesAndSpace(core, () => takeHistory(core, history));
+    if (history === undefined && offset > core.offsets.end) core.producers.forgetRefused();
+    await emptyLog(core, offset);
+    if (history !== undefined) await waitingForFilesAndSpace(core, () => takeHistory(core, history));
     return offset;
   });
 }
