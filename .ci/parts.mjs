@@ -179,7 +179,7 @@ const furtherParts = [
     { uses: background },
   ),
   // In the first seed, a node must set a sixth store aside. In the second, a voter waits for metadata that was set aside.
-  simulation('metadata-restores', '1-40', [1037548288, 1303574412]),
+  simulation('metadata-restores', '1-40', [1851270629, 1303574412]),
   // FAULT-917. In the second seed, deleted segments leave no room for a replica.
   simulation('balancer', '1-16', [1452306180, 1321660509]),
   simulation('keys', '1-30'),

@@ -44,13 +44,15 @@ export class ManagedNode {
     const { machine } = this;
     const mayGoOn = (): boolean => this.#isWanted && !machine.isDown && machine.gaveUp === undefined;
     while (this.#isWanted) {
+      let isRefused = false;
       void machine.start().then((result) => {
+        isRefused = result.kind === 'refused' && !(result.error instanceof RestartNeeded);
         if (result.kind === 'up') this.#onServing(result.node.metadata);
         if (result.kind === 'refused' && result.error instanceof RestartNeeded) this.resets += 1;
       });
       while (mayGoOn()) await this.#control.pause(pollMs);
       await machine.shutDown();
-      if (this.resets >= 5) await this.#removeSetAsideStores();
+      if (isRefused) await this.#removeSetAsideStores();
     }
   }
 
