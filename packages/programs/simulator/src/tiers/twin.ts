@@ -53,12 +53,18 @@ export class Twin {
 
   /**
    * For batches that all replicas have uploaded and deleted between two calls of `follow`. The twin cannot check the bucket's copy of
-   * these, but the checks of acknowledged records do.
+   * these, but the checks of acknowledged records do. If retention has removed them from the bucket too, the twin skips them, and
+   * `whyStartTooHigh` judges that deletion by the batches that remain.
    */
-  async followBucket({ services }: Leader, nowMs: number): Promise<void> {
+  async followBucket(leader: Leader, nowMs: number): Promise<void> {
     const startOffset = this.log.endOffset;
-    const result = await this.#fetchFrom(services, startOffset, 1, 'readUncommitted');
+    const result = await this.#fetchFrom(leader.services, startOffset, 1, 'readUncommitted');
     if (result?.error === ErrorCode.NONE) this.#append(startOffset, result.chunks, nowMs);
+    if (result?.error !== ErrorCode.OFFSET_OUT_OF_RANGE) return;
+    const start = await this.#startOn(leader);
+    if (start === undefined || start <= this.log.endOffset) return;
+    this.#noteStart(start, leader);
+    await this.log.startAt(start as Offset);
   }
 
   #append(startOffset: number, chunks: readonly Uint8Array[], nowMs: number): void {
