@@ -193,7 +193,8 @@ const furtherParts = [
   ),
   // FAULT-901, FAULT-905 and FAULT-919.
   simulation('mirror', '1-40', [31000273, 1022926709, 792466852]),
-  simulation('standby', '1-10'),
+  // FAULT-921.
+  simulation('standby', '1-10', [663200642]),
   part('model', 'npm run -s model', { uses: background }),
   // Shows that the scenarios of the bench run and count right. No figure fails them.
   part('bench', 'npm run -s bench -- --quick', {
