@@ -63,7 +63,7 @@ export function enterPhase(
   context: StandbyContext,
   version: number,
   phase: SitePhase,
-  options: Pick<EnterPhase, 'isPlanned' | 'acceptsIncomplete'> = {},
+  options: Pick<EnterPhase, 'isPlanned' | 'acceptsIncomplete' | 'leaderEpochSum'> = {},
 ): Promise<void> {
   return changeSite(context, version, { kind: 'enter', phase, nowMs: Math.floor(context.clock.wallMs()), ...options });
 }

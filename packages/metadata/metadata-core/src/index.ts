@@ -87,7 +87,7 @@ export * from './site-refusal.ts';
 export * from './snapshot.ts';
 export * from './standby/commands.ts';
 export { wrongPhase } from './standby/plan-phase.ts';
-export { highestLeaderEpoch, withIncomplete } from './standby/site-records.ts';
+export { highestLeaderEpoch, leaderEpochSum, withIncomplete } from './standby/site-records.ts';
 export * from './state/acl.ts';
 export * from './state/acl-index.ts';
 export * from './state/archive.ts';

@@ -1,5 +1,5 @@
 /** The plans of a paired site. The simulator has the tests with two clusters. */
-import type { BrokerEpoch, BrokerId } from '@ottla/base';
+import type { BrokerEpoch, BrokerId, LeaderEpoch } from '@ottla/base';
 import { expect, test } from 'vitest';
 import {
   decodeRecords,
@@ -114,43 +114,24 @@ test('a replica that has missed a cut-back wins no comparison until it has been 
   expect(mostComplete(withIsr(1, 2, 3), logs)?.brokerId).toBe(3);
 });
 
-test.each([
-  { phases: ['promoting'], awaitsAbsent: false, leader: 1 },
-  { phases: ['drillStarting'], awaitsAbsent: false, leader: 1 },
-  { phases: ['drillStarting', 'drill', 'drillEnding'], awaitsAbsent: false, leader: 1 },
-  { phases: ['promoting'], awaitsAbsent: true, leader: 3 },
-  { phases: [], awaitsAbsent: false, leader: 3 },
-] as const)(
-  'FAULT-921: after $phases, a longer log outside the ISR competes with one that was cut back (with a loss: $awaitsAbsent)',
-  ({ phases, awaitsAbsent, leader }) => {
-    const topicId = context().randomTopicId();
-    const topics = [{ topicId, name: 't', partitions: 1, replicationFactor: 3 }];
-    const image = changed(
-      paired(true),
-      { kind: 'stage', topics, leaderEpoch: 0 },
-      point(0, { kind: 'pointRangesSet', topicId, ranges: { startOffsets: [0], endOffsets: [100] } }),
-      ...phases.map(enter),
-    );
-    const logs = [100, 100, 120].map((endOffset, index) => ({
-      brokerId: (index + 1) as BrokerId,
-      brokerEpoch: image.brokers.get((index + 1) as BrokerId)!.epoch,
-      endOffset,
-      highWatermark: 100,
-      isDamaged: false,
-      epochs: [{ leaderEpoch: 0, startOffset: 0 }],
-    }));
-    const comparing = {
-      ...topicByName(image, 't')!.partitions[0]!,
-      leader: noBroker,
-      isr: ids(1),
-      comparison: { awaitsAbsent, logs: [] },
-    };
+test('FAULT-921: a cut-back ends only with the leaders that have truncated their logs', () => {
+  const topicId = context().randomTopicId();
+  const cutting = changed(
+    paired(true),
+    { kind: 'stage', topics: [{ topicId, name: 't', partitions: 1, replicationFactor: 3 }], leaderEpoch: 0 },
+    point(0, { kind: 'pointRangesSet', topicId, ranges: { startOffsets: [0], endOffsets: [35] } }),
+    enter('promoting'),
+  );
+  const state = topicByName(cutting, 't')!.partitions[0]!;
+  const leaderEpoch = (state.leaderEpoch + 1) as LeaderEpoch;
+  const elected = replayAll(cutting, [partitionRecord(topicId, 0, { ...state, leaderEpoch })]);
+  const phaseAfter = (leaderEpochSum: number) => {
+    const change = { kind: 'enter', phase: 'primary', nowMs, leaderEpochSum } as const;
+    return run(elected, { kind: 'changeStandby', version: -1, change }).image.standby?.phase;
+  };
 
-    const rules = new ElectionRules(image, context()).of('t');
-
-    expect(nextState(comparing, { comparison: { awaitsAbsent, logs } }, rules).leader).toBe(leader);
-  },
-);
+  expect([phaseAfter(state.leaderEpoch), phaseAfter(leaderEpoch)]).toEqual(['promoting', 'primary']);
+});
 
 test.each([10, 5_000])('a standby whose primary has %i leader epochs left does not pass the last one', (left) => {
   const topicId = context().randomTopicId();

@@ -52,8 +52,9 @@ export class Round {
     this.#version += 1;
   }
 
-  enter(phase: SitePhase): Promise<void> {
-    return enterPhase(this.context, this.#version, phase);
+  /** With `leaderEpochSum`, it fails if there has been an election since that was taken. */
+  enter(phase: SitePhase, leaderEpochSum?: number): Promise<void> {
+    return enterPhase(this.context, this.#version, phase, { leaderEpochSum });
   }
 
   /**

@@ -10,7 +10,7 @@
  *
  * A drill opens the standby for a test, and afterwards discards all that was written.
  */
-import { emptyImage, type MetadataRecord } from '@ottla/metadata-core';
+import { emptyImage, leaderEpochSum, type MetadataRecord } from '@ottla/metadata-core';
 import { sitesService } from '@ottla/rpc';
 import { isOlderCopy } from '../core/roles.ts';
 import { pointAfterReturn, pointDuringRewind } from '../core/sync-state.ts';
@@ -21,8 +21,7 @@ import type { SiteClient } from '../site-client.ts';
 import type { Round } from './round.ts';
 
 export async function promote(round: Round): Promise<void> {
-  await truncateLogsToPoint(round);
-  await round.enter('primary');
+  await round.enter('primary', await truncateLogsToPoint(round));
 }
 
 /** Saves the metadata of the point first, because clients can change it during the drill. */
@@ -30,15 +29,14 @@ export async function startDrill(round: Round): Promise<void> {
   const { context } = round;
   const pages = await pagesOf(changesBetween(emptyImage, context.metadata.image()), context);
   await round.apply(pages.map((page, index): MetadataRecord => ({ kind: 'pointPageSaved', index, page })));
-  await truncateLogsToPoint(round);
-  await round.enter('drill');
+  await round.enter('drill', await truncateLogsToPoint(round));
 }
 
 /** Restores the metadata that `startDrill` has saved. That needs no primary, which may have been lost during the drill. */
 export async function endDrill(round: Round): Promise<void> {
-  await truncateLogsToPoint(round);
+  const epochs = await truncateLogsToPoint(round);
   await round.apply(changesBetween(round.context.metadata.image(), round.site.saved.reduce(withPage, emptyImage)));
-  await round.enter('following');
+  await round.enter('following', epochs);
 }
 
 /**
@@ -65,13 +63,15 @@ export async function adoptPromotionPoint(round: Round, client: SiteClient): Pro
 }
 
 export async function finishReturn(round: Round): Promise<void> {
-  await truncateLogsToPoint(round);
-  await round.enter('following');
+  await round.enter('following', await truncateLogsToPoint(round));
 }
 
-function truncateLogsToPoint(round: Round): Promise<void> {
-  const topics = [...round.context.metadata.image().topics.values()];
-  return round.reachCuts(
+/** Resolves with the `leaderEpochSum` of the leaders that have done it. */
+async function truncateLogsToPoint(round: Round): Promise<number> {
+  const image = round.context.metadata.image();
+  const topics = [...image.topics.values()];
+  await round.reachCuts(
     topics.flatMap(({ id, partitions }) => partitions.map((_, index) => cutOf(id, index, round.site.ranges.get(id)))),
   );
+  return leaderEpochSum(image);
 }

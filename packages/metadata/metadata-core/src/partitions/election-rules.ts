@@ -13,12 +13,9 @@ import { isActive, noBroker } from '../state/broker.ts';
 import { hostCountOf } from '../state/broker-hosts.ts';
 import { ConfigResourceType } from '../state/config-resource.ts';
 import type { PartitionState } from '../state/partition.ts';
-import type { SitePhase } from '../state/standby.ts';
 import type { PartitionRules } from './next-state.ts';
 
 const { flushPolicy, minInsyncReplicas, uncleanLeaderElectionEnable } = topicConfigDeclarations;
-
-const cuttingPhases = new Set<SitePhase | undefined>(['returning', 'promoting', 'drillStarting', 'drillEnding']);
 
 /** The parts of the context that elections use. */
 export interface ElectionContext extends Pick<PlanContext, 'node' | 'isSilent'> {
@@ -67,7 +64,6 @@ export class ElectionRules {
           minInsyncReplicas: this.#minOf(topic),
           awaitsHandOvers,
           comparesLogs,
-          isCuttingBack: cuttingPhases.has(this.#image.standby?.phase),
           brokers: this.#image.brokers,
           allowsUnclean: () => this.allowsUnclean(topic),
           needsConfirmation: (id) => comparesLogs && this.losesRecords(topic, id),

@@ -63,8 +63,6 @@ export interface PartitionRules {
   readonly awaitsHandOvers: boolean;
   /** Whether the feature level allows the fields for comparisons of logs. */
   readonly comparesLogs: boolean;
-  /** Whether a paired site is truncating its logs to its recovery point. */
-  readonly isCuttingBack: boolean;
   readonly brokers: MetadataImage['brokers'];
   readonly allowsUnclean: () => boolean;
   /** Whether a crash of this broker can lose acknowledged records, and all leaders are of a version that confirms the end of a move. */
@@ -209,14 +207,7 @@ function electByLogs(
   rules: PartitionRules,
 ): Elected {
   const { replicas, isr, eligibleLeaders } = placement;
-  const compared = { ...state, replicas, isr, eligibleLeaders };
-  // The ISR may be cut back to 35 already, while an absent replica has the writes of a drill up to 41. The site lists that replica only
-  // when all its partitions are done, and would not cut this one again (FAULT-921).
-  const uncut = rules.isCuttingBack &&
-    state.comparison?.awaitsAbsent !== true && {
-      uncutReplicas: replicas.filter((id) => !completeReplicas(compared).includes(id)),
-    };
-  const result = comparisonResult({ ...compared, ...uncut }, rules.brokers, wait);
+  const result = comparisonResult({ ...state, replicas, isr, eligibleLeaders }, rules.brokers, wait);
   const forced = wait === 'nobody' ? replicas.filter(rules.isActive) : none;
   const leader = result?.leader ?? forced.find((id) => !isExtraReplica(state, id)) ?? forced[0];
   if (leader === undefined)

@@ -19,6 +19,8 @@ export const EnterPhase = variant('enter', {
   /** For `promoting`: the primary has handed over after the point. */
   isPlanned: optional(flag()),
   acceptsIncomplete: optional(flag()),
+  /** For the end of a cut-back: the `leaderEpochSum` before the logs were truncated. */
+  leaderEpochSum: optional(integer()),
 });
 export type EnterPhase = TypeOf<typeof EnterPhase>;
 

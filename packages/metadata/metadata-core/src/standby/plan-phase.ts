@@ -12,7 +12,7 @@ import { isRestoring } from '../state/topic.ts';
 import { lifeInGeneration, lifeOf, restoredLife } from '../state/topic-life.ts';
 import { isInternalTopic } from '../state/topic-name.ts';
 import type { EnterPhase } from './commands.ts';
-import { highestLeaderEpoch, planned, refused, siteRecord } from './site-records.ts';
+import { highestLeaderEpoch, leaderEpochSum, planned, refused, siteRecord } from './site-records.ts';
 
 const phases: Readonly<Record<SitePhase, { readonly next: readonly SitePhase[]; readonly words: string }>> = {
   primary: {
@@ -44,6 +44,9 @@ export function planPhase(image: MetadataImage, site: StandbyState, change: Ente
   const { phase } = change;
   if (phase === site.phase) return planned([]);
   if (!phases[site.phase].next.includes(phase)) return refused(wrongPhase(site.phase));
+  // A partition was cut back to 35, and its ISR crashed. A replica with the writes of a drill up to 41 may lead now (FAULT-921).
+  if (change.leaderEpochSum !== undefined && change.leaderEpochSum !== leaderEpochSum(image))
+    return refused('A leader has changed while the logs were truncated, so they are checked again.');
   const entered = siteRecord(site, { phase });
   switch (phase) {
     case 'closing': {

@@ -38,3 +38,11 @@ export function highestLeaderEpoch({ topics, standby }: MetadataImage): number {
     for (const { leaderEpoch } of partitions) highest = Math.max(highest, leaderEpoch);
   return highest;
 }
+
+/** Rises with each election in a partition of the site's recovery point. */
+export function leaderEpochSum({ standby, topics }: MetadataImage): number {
+  let sum = 0;
+  for (const [topicId, { endOffsets }] of standby?.ranges ?? [])
+    for (const { leaderEpoch } of topics.get(topicId)?.partitions.slice(0, endOffsets.length) ?? []) sum += leaderEpoch;
+  return sum;
+}
