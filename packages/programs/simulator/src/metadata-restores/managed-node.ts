@@ -16,6 +16,8 @@ export class ManagedNode {
   readonly #control: RunControl;
   readonly #onServing: (service: MetadataService) => void;
   #isWanted = false;
+  /** Whether its last start has ended with an error that a restart does not mend. */
+  #wasRefused = false;
   #running: Promise<void> = Promise.resolve();
 
   constructor(machine: Machine, control: RunControl, onServing: (service: MetadataService) => void) {
@@ -44,15 +46,14 @@ export class ManagedNode {
     const { machine } = this;
     const mayGoOn = (): boolean => this.#isWanted && !machine.isDown && machine.gaveUp === undefined;
     while (this.#isWanted) {
-      let isRefused = false;
       void machine.start().then((result) => {
-        isRefused = result.kind === 'refused' && !(result.error instanceof RestartNeeded);
+        this.#wasRefused = result.kind === 'refused' && !(result.error instanceof RestartNeeded);
         if (result.kind === 'up') this.#onServing(result.node.metadata);
         if (result.kind === 'refused' && result.error instanceof RestartNeeded) this.resets += 1;
       });
       while (mayGoOn()) await this.#control.pause(pollMs);
       await machine.shutDown();
-      if (isRefused) await this.#removeSetAsideStores();
+      if (this.#wasRefused) await this.#removeSetAsideStores();
     }
   }
 
