@@ -114,6 +114,7 @@ function underWindowsRules() {
 const fixedSeeds = [
   '--seeds 1-50',
   '--seed 463649793',
+  '--seed 563087765',
   '--scenario raft --seeds 1-200',
   '--scenario metadata --seeds 1-20',
   // FAULT-912.

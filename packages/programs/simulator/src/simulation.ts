@@ -17,13 +17,14 @@ import {
   type VirtualTime,
 } from '@ottla/testing';
 import { checkRun } from './checkers/history-checkers.ts';
-import { History, indexOf, topicOf } from './history/history.ts';
+import { History } from './history/history.ts';
 import { drainMs, finalReadWithinMs, recoverWithinMs, sampleEveryMs, startWithinMs } from './limits.ts';
 import { RunControl, type RunOptions, type RunOutcome } from './run-control.ts';
 import { Catalog } from './workload/catalog.ts';
 import { Clients } from './workload/clients.ts';
 import { readEverything } from './workload/final-reader.ts';
 import type { Context, Phase } from './workload/surroundings.ts';
+import { LogStarts } from './world/log-starts.ts';
 import { grpcPort, Machine, nodeHost } from './world/machine.ts';
 import { Nemesis } from './world/nemesis.ts';
 import { nodeSettingsOf } from './world/node-settings.ts';
@@ -58,6 +59,7 @@ class Simulation {
   readonly #seed: number;
   readonly #control: RunControl;
   readonly #history = new History();
+  readonly #logStarts = new LogStarts();
   readonly #swarm: Swarm;
   readonly #machine: Machine;
   readonly #sampler: Sampler;
@@ -111,7 +113,7 @@ class Simulation {
       swarm: this.#swarm,
       catalog: new Catalog(),
       phase: () => this.#phase,
-      logStartOf: (key) => this.#machine.logStartOf(topicOf(key), indexOf(key)),
+      logStartOf: (key) => this.#logStarts.of(key, [{ machine: this.#machine }]),
     };
     this.#clients = new Clients(this.#context);
     this.#nemesis = new Nemesis({
@@ -191,6 +193,7 @@ class Simulation {
     this.#control.time.timers.after(sampleEveryMs, () => {
       const { node } = this.#machine;
       if (node !== undefined) this.#sampler.inspect(node);
+      for (const key of this.#context.catalog.keys) this.#context.logStartOf(key);
       if (this.#phase !== 'over') this.#sample();
     });
   }

@@ -5,10 +5,11 @@
  *   start ─▶ safety phase (clients and faults) ─▶ end of faults ─▶ full ISR, every producer gets acknowledgements ─▶ drain
  *     ─▶ final read, comparison of replicas ─▶ all nodes lose power ─▶ both again ─▶ clean stop ─▶ checkers
  */
+
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import { createSeededRandomness, type SeededRandomness } from '@ottla/testing';
 import { checkRun } from '../checkers/history-checkers.ts';
-import { History, indexOf, partitionKeys, topicOf } from '../history/history.ts';
+import { History, partitionKeys } from '../history/history.ts';
 import type { PartitionKey } from '../history/operations.ts';
 import {
   clusterRecoverWithinMs,
@@ -23,6 +24,7 @@ import { Catalog } from '../workload/catalog.ts';
 import { Clients } from '../workload/clients.ts';
 import { readEverything } from '../workload/final-reader.ts';
 import type { Context, Phase } from '../workload/surroundings.ts';
+import { LogStarts } from '../world/log-starts.ts';
 import { Cluster, clientLife, foundersCount, type Member } from './cluster.ts';
 import type { ClusterExtension } from './extension.ts';
 import { checkHungDisk } from './hung-disk.ts';
@@ -86,8 +88,7 @@ class ClusterSimulation {
   readonly #view: ClusterView;
   readonly #invariants: readonly ClusterInvariant[] = [new CommittedOnIsr(), new AcknowledgedOnDisks()];
   readonly #changes = new PartitionChanges();
-  /** The highest log start of each partition that was seen on any node. */
-  readonly #logStarts = new Map<PartitionKey, number>();
+  readonly #logStarts = new LogStarts();
   #samples = 0;
   #phase: Phase = 'working';
 
@@ -195,17 +196,10 @@ class ClusterSimulation {
       this.#changes.inspect(this.#view);
       this.#extension?.inspect?.(this.#view);
       this.#samples += 1;
-      if (this.#samples % logStartEverySamples === 0) for (const key of this.#view.keys()) this.#logStartOf(key);
+      if (this.#samples % logStartEverySamples === 0)
+        for (const key of this.#view.keys()) this.#logStarts.of(key, this.#cluster.all);
       if (this.#phase !== 'over') this.#sample();
     });
-  }
-
-  #logStartOf(key: PartitionKey): number {
-    let start = this.#logStarts.get(key) ?? -1;
-    for (const { machine } of this.#cluster.all)
-      start = Math.max(start, machine.logStartOf(topicOf(key), indexOf(key)));
-    this.#logStarts.set(key, start);
-    return start;
   }
 
   #contextOf(randomness: SeededRandomness): Context {
@@ -232,7 +226,7 @@ class ClusterSimulation {
       swarm: this.#swarm,
       catalog: new Catalog(),
       phase: () => this.#phase,
-      logStartOf: (key) => this.#logStartOf(key),
+      logStartOf: (key) => this.#logStarts.of(key, this.#cluster.all),
     };
   }
 }
