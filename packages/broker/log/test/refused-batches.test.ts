@@ -34,11 +34,39 @@ it.each<[string, (log: PartitionLog) => Promise<unknown>]>([
   ]);
 });
 
+it.each([0, 1])('a first batch that is truncated at offset %i before its commit still comes first', async (offset) => {
+  const rig = new Rig();
+  const log = await rig.log();
+  await rig.store(log, numbered(0, 2));
+  await rig.store(log, numbered(0));
+
+  await rig.run(log.truncateTo(offset as Offset));
+
+  expect([1, 0, 1].map((sequence) => rig.append(log, numbered(sequence)).kind)).toEqual([
+    'refused',
+    'appended',
+    'appended',
+  ]);
+});
+
+it('a log that is truncated to its start asks for the removed batch, and not for a deleted one', async () => {
+  const rig = new Rig();
+  const log = await rig.log();
+  for (const sequence of [0, 1]) await rig.store(log, numbered(sequence));
+  log.noteHighWatermark(1 as Offset);
+  await rig.run(log.deleteRecordsBefore(1 as Offset));
+
+  await rig.run(log.truncateTo(1 as Offset));
+
+  expect([2, 1].map((sequence) => rig.append(log, numbered(sequence)).kind)).toEqual(['refused', 'appended']);
+});
+
 it('a standby that is cut back asks for no batch that the primary has acknowledged', async () => {
   const rig = new Rig();
   const log = await rig.log();
   await rig.store(log, numbered(0, 2));
   await rig.store(log, numbered(0));
+  log.noteHighWatermark(2 as Offset);
 
   await rig.run(log.truncateTo(1 as Offset));
 

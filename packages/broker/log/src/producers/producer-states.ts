@@ -8,9 +8,10 @@
  */
 import { ErrorCode } from '@ottla/base';
 import { batchHeaderBytes, batchProducerId } from '@ottla/record-batch';
-import { ENDED_PRODUCERS_KEPT, PRODUCER_WINDOW_BATCHES, PRODUCERS_MAX, REFUSED_PRODUCERS_MAX } from '../limits.ts';
+import { ENDED_PRODUCERS_KEPT, PRODUCER_WINDOW_BATCHES, PRODUCERS_MAX } from '../limits.ts';
 import type { ProducerDescription } from '../outcomes/read-outcome.ts';
 import { type EndingRow, EndingTransactions } from './ending-transactions.ts';
+import { type RefusedBatch, RefusedBatches } from './refused-batches.ts';
 import {
   checkKnown,
   fenced,
@@ -44,12 +45,6 @@ export interface LastBatches {
   readonly endOffsets: readonly number[];
 }
 
-/** A rejected batch of a producer without a state. */
-interface RefusedBatch {
-  readonly producerEpoch: number;
-  readonly baseSequence: number;
-}
-
 /** Shared by all logs without producers. These collections always stay empty. */
 const noEntries = new Map<number, ProducerEntry>();
 const noneOpen = new Map<number, number>();
@@ -66,8 +61,8 @@ export class ProducerStates {
    * continue with any sequence number, even in a transaction.
    */
   #hasForgotten = false;
-  /** For producers without a state: the rejected batch that must be sent again first. Undefined if there is none. */
-  #refused: Map<number, RefusedBatch> | undefined;
+  /** Created by the first rejected batch of a producer without a state. */
+  #refused: RefusedBatches | undefined;
   #markerCount = 0;
 
   get markerCount(): number {
@@ -124,43 +119,31 @@ export class ProducerStates {
     return batchProducerId(batch, 0) >= 0 && this.check(producerFields(batch, 0)).kind === 'duplicate';
   }
 
-  /**
-   * Notes a rejected batch. If its producer is unknown, later batches are refused until this one is sent again.
-   * Otherwise a later batch could be appended first. The retry of this one would then be out of order, and its records
-   * would be lost.
-   */
+  /** Notes a rejected batch. If its producer is unknown, later batches are refused until this one is sent again. */
   noteRefused(batch: Uint8Array): void {
     if (batch.length >= batchHeaderBytes && batchProducerId(batch, 0) >= 0)
       this.#rememberRefused(producerFields(batch, 0));
   }
 
-  #rememberRefused({ producerId, producerEpoch, baseSequence }: RefusedBatch & { readonly producerId: number }): void {
-    if (baseSequence < 0 || this.#entries.has(producerId)) return;
-    const refused = (this.#refused ??= new Map<number, RefusedBatch>());
-    const known = refused.get(producerId);
-    if (known !== undefined && !isBefore({ producerEpoch, baseSequence }, known)) return;
-    refused.set(producerId, { producerEpoch, baseSequence });
-    if (refused.size <= REFUSED_PRODUCERS_MAX) return;
-    for (const oldest of refused.keys()) {
-      refused.delete(oldest);
-      return;
-    }
+  #rememberRefused(batch: RefusedBatch): void {
+    if (batch.baseSequence < 0 || this.#entries.has(batch.producerId)) return;
+    (this.#refused ??= new RefusedBatches()).add(batch);
   }
 
   /**
-   * The end of the log was truncated. `before` is the state before that. Producers that are unknown now must send the
-   * removed batches again.
+   * The log was truncated at `offset`, and had the states `before`. A producer that is unknown now must send its first removed batch again.
+   * The removed batches must be unacknowledged, because no producer repeats an acknowledged one.
    */
-  noteTakenBack(before: ProducerStates): void {
+  noteTakenBack(before: ProducerStates, offset: number): void {
     for (const { producerId, epoch: producerEpoch, batches } of before.#entries.values()) {
-      const [first] = batches;
+      const first = batches.find(({ endOffset }) => endOffset > offset);
       if (first !== undefined) this.#rememberRefused({ producerId, producerEpoch, baseSequence: first.baseSequence });
     }
   }
 
-  /** These states replace `before`. No snapshot or batch tells of the rejected batches, so they are taken from there (FAULT-920). */
+  /** Copies the rejected batches from the states that these replace. Snapshots and segments do not contain them (FAULT-920). */
   takeRefused(before: ProducerStates): void {
-    for (const [producerId, refused] of before.#refused ?? []) this.#rememberRefused({ producerId, ...refused });
+    for (const batch of before.#refused?.all() ?? []) this.#rememberRefused(batch);
   }
 
   forgetRefused(): void {
@@ -341,9 +324,8 @@ export class ProducerStates {
    * state may have expired. Only one that has a new epoch for each transaction must start at 0.
    */
   #checkUnknown(batch: ProducerBatch, keepsSequence: boolean): SequenceVerdict {
-    const first = this.#refused?.get(batch.producerId);
-    if (first?.producerEpoch === batch.producerEpoch && batch.baseSequence > first.baseSequence)
-      return outOfOrder(batch, `${first.baseSequence} was refused and comes first`);
+    const first = this.#refused?.overtakenBy(batch);
+    if (first !== undefined) return outOfOrder(batch, `${first.baseSequence} was refused and comes first`);
     if (batch.baseSequence <= 0 || !batch.isTransactional || keepsSequence || this.#hasForgotten) return next;
     return outOfOrder(batch, 'the log has no state of this transactional producer, so its first sequence must be 0');
   }
@@ -361,7 +343,7 @@ export class ProducerStates {
       batches: [],
     };
     if (this.#entries === noEntries) this.#entries = new Map();
-    if (known === undefined) this.#refused?.delete(producerId);
+    if (known === undefined) this.#refused?.forget(producerId);
     else this.#entries.delete(producerId);
     this.#entries.set(producerId, entry);
     entry.lastSeenMs = Math.max(entry.lastSeenMs, nowMs);
@@ -405,10 +387,4 @@ function described(entry: ProducerEntry): ProducerDescription {
     coordinatorEpoch: entry.coordinatorEpoch,
     transactionStartOffset: entry.transactionStart,
   };
-}
-
-/** Whether this rejected batch must be sent before the other one. */
-function isBefore(one: RefusedBatch, other: RefusedBatch): boolean {
-  if (one.producerEpoch !== other.producerEpoch) return one.producerEpoch > other.producerEpoch;
-  return one.baseSequence < other.baseSequence;
 }

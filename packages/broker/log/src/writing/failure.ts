@@ -69,7 +69,7 @@ export async function rewindAfterNoSpace(core: LogCore, writer: GroupWriter, thr
       const before = core.producers;
       await waitingForFilesAndSpace(core, () => truncateFilesAt(core, end));
       core.epochs.keepLeading(core.offsets.end);
-      core.producers.noteTakenBack(before);
+      core.producers.noteTakenBack(before, end);
     });
     core.status.endRewind();
   } catch (failure) {

@@ -24,11 +24,15 @@ export async function truncateLog(core: LogCore, writer: GroupWriter, offset: nu
     const end =
       offset <= localStart ? offset : await waitingForFilesAndSpace(core, () => wholeBatchesEnd(core, offset));
     writer.drop();
+    const before = core.producers;
+    // A standby is cut back below its high watermark. The primary has acknowledged those batches, so nobody sends them again.
+    const isUncommitted = offset >= core.offsets.highWatermark;
     if (end <= localStart || (await dependsOnLater(core, end))) await emptyLog(core, Math.min(offset, start));
     else {
       moveEnd(core, end);
       await waitingForFilesAndSpace(core, () => truncateFilesAt(core, end));
     }
+    if (isUncommitted) core.producers.noteTakenBack(before, offset);
     return core.offsets.end;
   });
 }
@@ -58,7 +62,7 @@ export async function startLogAt(
 ): Promise<void> {
   await rewind(core, writer, -1, async () => {
     writer.drop();
-    // The skipped batches may contain the retry of a refused one, and only a history would tell.
+    // The retry of a rejected batch may be among the skipped batches. A history then has a state of its producer.
     if (history === undefined && offset > core.offsets.end) core.producers.forgetRefused();
     await emptyLog(core, offset);
     if (history !== undefined) await waitingForFilesAndSpace(core, () => takeHistory(core, history));
