@@ -5,10 +5,9 @@ import {
   batchBaseOffset,
   batchHeaderBytes,
   batchIsControl,
-  batchRecordCount,
   buildEndTransactionBatch,
   forEachBatch,
-  readControlBatch,
+  readControlKind,
   setBatchLeaderEpoch,
 } from '@ottla/record-batch';
 import type { MirrorContext } from '../context.ts';
@@ -62,16 +61,12 @@ export async function endsInAborts({ log, records }: Partition, from: Offset): P
     if (read.kind === 'damaged') throw new Error(read.message);
     if (read.kind === 'outOfRange' || read.bytes === 0) throw new Error('the log has changed meanwhile');
     const batch = read.chunks[0] as Uint8Array;
-    const isAbort = batchBaseOffset(batch, 0) === startOffset && isAbortMarker(batch);
+    const isAbort =
+      batchBaseOffset(batch, 0) === startOffset && batchIsControl(batch, 0) && readControlKind(batch, 0) === 'abort';
     releaseAll(read.bufferRefs);
     if (!isAbort) return false;
   }
   return true;
-}
-
-/** Compaction on the source may have left only the header of a marker. */
-function isAbortMarker(batch: Uint8Array): boolean {
-  return batchIsControl(batch, 0) && batchRecordCount(batch, 0) > 0 && readControlBatch(batch, 0).kind === 'abort';
 }
 
 /** The header of the last batch, from the bucket if necessary; undefined if the partition has no records. */

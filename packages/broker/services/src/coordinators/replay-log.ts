@@ -7,10 +7,9 @@ import {
   batchIsTransactional,
   batchProducerEpoch,
   batchProducerId,
-  batchRecordCount,
   forEachBatch,
   RecordBatchError,
-  readControlBatch,
+  readControlKind,
   readRecords,
 } from '@ottla/record-batch';
 import { coordinatorReadBytesMax, coordinatorReadPauseMs } from '../limits.ts';
@@ -74,8 +73,7 @@ export function replayBatches(
   forEachBatch(chunk, (at) => {
     const producerId = batchProducerId(chunk, at);
     if (batchIsControl(chunk, at)) {
-      // Compaction may have left only the header of a marker, after all records of its transaction.
-      const kind = batchRecordCount(chunk, at) === 0 ? undefined : readControlBatch(chunk, at).kind;
+      const kind = readControlKind(chunk, at);
       if (kind === 'commit' || kind === 'abort') machine.transactionEnded?.({ producerId, commit: kind === 'commit' });
       return;
     }

@@ -7,7 +7,7 @@ import { RecordBatchBuilder } from '../build/record-batch-builder.ts';
 import { type BatchProducer, noProducer } from '../build/write-batch-header.ts';
 import { RecordCursor } from '../read/record-cursor.ts';
 import { malformed } from '../read/varint-reader.ts';
-import { batchIsControl } from '../view/batch-view.ts';
+import { batchIsControl, batchRecordCount } from '../view/batch-view.ts';
 import {
   type ControlRecord,
   decodeControlRecord,
@@ -50,6 +50,11 @@ export function readControlBatch(bytes: Uint8Array, at: number): ControlRecord {
   if (!batchIsControl(bytes, at)) throw malformed('the batch is no control batch');
   if (!cursor.next()) throw malformed('a control batch has no record');
   return decodeControlRecord(cursor.key(), cursor.value());
+}
+
+/** The kind of the control batch at `at`. Undefined if compaction has left only the header of a marker, after the records of its transaction. */
+export function readControlKind(bytes: Uint8Array, at: number): ControlRecord['kind'] | undefined {
+  return batchRecordCount(bytes, at) === 0 ? undefined : readControlBatch(bytes, at).kind;
 }
 
 function buildControlBatch(

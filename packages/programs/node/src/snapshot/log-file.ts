@@ -14,7 +14,7 @@ import {
   batchProducerId,
   batchSizeBytes,
   RecordBatchError,
-  readControlBatch,
+  readControlKind,
   readRecords,
   storedBatchRules,
   validateBatch,
@@ -97,8 +97,7 @@ async function markersOf(path: string, patches: readonly Patch[]): Promise<Map<n
   for await (const batch of batchesOf(path, patches)) {
     if (typeof batch === 'string' || !batchIsControl(batch, 0)) continue;
     const own = markers.getOrInsert(batchProducerId(batch, 0), []);
-    // Compaction empties a marker whose transaction has no records left.
-    own.push(batch.length > batchHeaderBytes && readControlBatch(batch, 0).kind === 'commit' ? 'commit' : 'abort');
+    own.push(readControlKind(batch, 0) === 'commit' ? 'commit' : 'abort');
   }
   for (const own of markers.values()) own.reverse();
   return markers;
