@@ -52,7 +52,7 @@ export class Round {
     this.#version += 1;
   }
 
-  /** With `leaderEpochSum`, it fails if there has been an election since that was taken. */
+  /** With a `leaderEpochSum`, the change fails if a partition has elected a leader since the sum was taken. */
   enter(phase: SitePhase, leaderEpochSum?: number): Promise<void> {
     return enterPhase(this.context, this.#version, phase, { leaderEpochSum });
   }

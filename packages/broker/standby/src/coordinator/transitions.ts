@@ -66,7 +66,7 @@ export async function finishReturn(round: Round): Promise<void> {
   await round.enter('following', await truncateLogsToPoint(round));
 }
 
-/** Resolves with the `leaderEpochSum` of the leaders that have done it. */
+/** Resolves with the `leaderEpochSum` of the leaders that have truncated their logs. */
 async function truncateLogsToPoint(round: Round): Promise<number> {
   const image = round.context.metadata.image();
   const topics = [...image.topics.values()];

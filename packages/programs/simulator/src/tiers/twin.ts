@@ -52,9 +52,8 @@ export class Twin {
   }
 
   /**
-   * For batches that all replicas have uploaded and deleted between two calls of `follow`. The twin cannot check the bucket's copy of
-   * these, but the checks of acknowledged records do. If retention has removed them from the bucket too, the twin skips them, and
-   * `whyStartTooHigh` judges that deletion by the batches that remain.
+   * Copies a batch that all replicas have uploaded and deleted between two calls of `follow`. Only the checks of acknowledged records verify
+   * such a batch. If retention has removed it from the bucket too, the twin skips to the leader's start, which `whyStartTooHigh` then judges.
    */
   async followBucket(leader: Leader, nowMs: number): Promise<void> {
     const startOffset = this.log.endOffset;
