@@ -34,13 +34,17 @@ it.each<[string, (log: PartitionLog) => Promise<unknown>]>([
   ]);
 });
 
-it.each([0, 1])('a first batch that is truncated at offset %i before its commit still comes first', async (offset) => {
+it.each<[string, (log: PartitionLog) => Promise<unknown>]>([
+  ['is truncated', (log) => log.truncateTo(1 as Offset)],
+  ['is truncated with all other batches', (log) => log.truncateTo(0 as Offset)],
+  ['is removed for a leader with an empty log', (log) => log.startAt(0 as Offset)],
+])('an uncommitted first batch still comes first when it %s', async (_, change) => {
   const rig = new Rig();
   const log = await rig.log();
   await rig.store(log, numbered(0, 2));
   await rig.store(log, numbered(0));
 
-  await rig.run(log.truncateTo(offset as Offset));
+  await rig.run(change(log));
 
   expect([1, 0, 1].map((sequence) => rig.append(log, numbered(sequence)).kind)).toEqual([
     'refused',
@@ -61,12 +65,16 @@ it('a log that is truncated to its start asks for the removed batch, and not for
   expect([2, 1].map((sequence) => rig.append(log, numbered(sequence)).kind)).toEqual(['refused', 'appended']);
 });
 
-it('a standby that is cut back asks for no batch that the primary has acknowledged', async () => {
+it.each([
+  ['in a standby', { pointEnds: [1] }, 0],
+  ['after an unclean election', {}, 2],
+])('a log that is cut back %s asks for no acknowledged batch', async (_, settings, highWatermark) => {
   const rig = new Rig();
   const log = await rig.log();
+  log.configure({ ...rig.settings, ...settings });
   await rig.store(log, numbered(0, 2));
   await rig.store(log, numbered(0));
-  log.noteHighWatermark(2 as Offset);
+  log.noteHighWatermark(highWatermark as Offset);
 
   await rig.run(log.truncateTo(1 as Offset));
 

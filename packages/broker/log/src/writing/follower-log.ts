@@ -6,6 +6,7 @@ import type { Offset } from '@ottla/base';
 import { snapshotOffsets } from '../checkpoints/load-producers.ts';
 import { waitingForFilesAndSpace } from '../files/file-shortage.ts';
 import type { LogCore } from '../log-core.ts';
+import type { ProducerStates } from '../producers/producer-states.ts';
 import type { LogHistory } from '../segments/log-history.ts';
 import { emptyLog, takeHistory } from './empty-log.ts';
 import { failLog } from './failure.ts';
@@ -24,15 +25,13 @@ export async function truncateLog(core: LogCore, writer: GroupWriter, offset: nu
     const end =
       offset <= localStart ? offset : await waitingForFilesAndSpace(core, () => wholeBatchesEnd(core, offset));
     writer.drop();
-    const before = core.producers;
-    // A standby is cut back below its high watermark. The primary has acknowledged those batches, so nobody sends them again.
-    const isUncommitted = offset >= core.offsets.highWatermark;
+    const unacknowledged = statesIfUnacknowledged(core, offset);
     if (end <= localStart || (await dependsOnLater(core, end))) await emptyLog(core, Math.min(offset, start));
     else {
       moveEnd(core, end);
       await waitingForFilesAndSpace(core, () => truncateFilesAt(core, end));
     }
-    if (isUncommitted) core.producers.noteTakenBack(before, offset);
+    if (unacknowledged !== undefined) core.producers.noteTakenBack(unacknowledged, offset);
     return core.offsets.end;
   });
 }
@@ -64,10 +63,20 @@ export async function startLogAt(
     writer.drop();
     // The retry of a rejected batch may be among the skipped batches. A history then has a state of its producer.
     if (history === undefined && offset > core.offsets.end) core.producers.forgetRefused();
+    const unacknowledged = statesIfUnacknowledged(core, offset);
     await emptyLog(core, offset);
     if (history !== undefined) await waitingForFilesAndSpace(core, () => takeHistory(core, history));
+    if (unacknowledged !== undefined) core.producers.noteTakenBack(unacknowledged, offset);
     return offset;
   });
+}
+
+/**
+ * The producer states, if the producers will send the batches from `offset` on again (FAULT-920). They do not repeat a committed batch, nor
+ * one that a standby has copied, because the primary has acknowledged it.
+ */
+function statesIfUnacknowledged(core: LogCore, offset: number): ProducerStates | undefined {
+  return offset >= core.offsets.highWatermark && core.settings.pointEnds === undefined ? core.producers : undefined;
 }
 
 /** A truncation at the log's end: it removes only the epochs in which this log led without writing a record. */
