@@ -5,7 +5,6 @@
  *   start ─▶ safety phase (clients and faults) ─▶ end of faults ─▶ full ISR, every producer gets acknowledgements ─▶ drain
  *     ─▶ final read, comparison of replicas ─▶ all nodes lose power ─▶ both again ─▶ clean stop ─▶ checkers
  */
-
 import { createNodeCompression, nodeCrc32c } from '@ottla/platform-node';
 import { createSeededRandomness, type SeededRandomness } from '@ottla/testing';
 import { checkRun } from '../checkers/history-checkers.ts';

@@ -54,6 +54,7 @@ export class ManagedNode {
       while (mayGoOn()) await this.#control.pause(pollMs);
       await machine.shutDown();
       if (this.#wasRefused) await this.#removeSetAsideStores();
+      this.#wasRefused = false;
     }
   }
 

@@ -53,7 +53,7 @@ export interface Context {
   readonly swarm: WorkloadSwarm;
   readonly catalog: Catalog;
   phase(): Phase;
-  /** The current log start of a partition, from the node itself; -1 if the node is down. */
+  /** The highest log start that the partition was seen to have on a node; -1 if none is known. */
   logStartOf(key: PartitionKey): number;
 }
 
