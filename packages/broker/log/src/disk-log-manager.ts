@@ -88,7 +88,7 @@ class DiskLogManager implements LogManager {
   readonly #compactor: Compactor;
   readonly #scrubber: Scrubber | undefined;
   readonly #journal: Journal | undefined;
-  /** Opening and deleting the same partition happen one after another. */
+  /** Opening and deleting the same partition happen one after another, and so do the deletions of a topic. */
   readonly #queues = new SerialQueues<string>();
   #periodicUpkeep: Repeater | undefined;
   #upkeep: Promise<void> | undefined;
@@ -222,7 +222,12 @@ class DiskLogManager implements LogManager {
     });
   }
 
-  async deleteTopic(topicId: TopicId): Promise<void> {
+  /** A topic that is deleted while one of its logs is being opened gets a second call (FAULT-922). */
+  deleteTopic(topicId: TopicId): Promise<void> {
+    return this.#queues.run(topicId, () => this.#deleteTopic(topicId));
+  }
+
+  async #deleteTopic(topicId: TopicId): Promise<void> {
     const partitions = new Set<PartitionIndex>();
     for (const log of this.logs.values()) if (log.topicId === topicId) partitions.add(log.partition);
     // Logs that are being created would lose their directory.

@@ -90,6 +90,17 @@ describe('the log manager', () => {
     expect(await rig.disk.list(logsDirectory)).toEqual([]);
   });
 
+  it('deletes a topic twice at the same time (FAULT-922)', async () => {
+    const rig = new Rig();
+    const manager = await rig.open();
+    await rig.run(manager.create(topicId, partition, rig.settings));
+    await rig.run(manager.delete(topicId, partition));
+
+    await rig.run(Promise.all([manager.deleteTopic(topicId), manager.deleteTopic(topicId)]));
+
+    expect(await rig.disk.list(logsDirectory)).toEqual([]);
+  });
+
   it('completes an interrupted deletion', async () => {
     const rig = new Rig();
     const manager = await rig.open();
