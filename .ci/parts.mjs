@@ -161,7 +161,8 @@ const furtherParts = [
   suites('thin-client', 'deploy/install/thin-client'),
   part('searches', `${vitest} --project search --maxWorkers=100%`, { uses: alone }),
   atScale(),
-  simulation('cluster', '1-16'),
+  // FAULT-922.
+  simulation('cluster', '1-16', [1637353614]),
   simulation('elections', '1-40'),
   simulation('growth', '1-300'),
   // FAULT-908.
@@ -186,11 +187,12 @@ const furtherParts = [
   simulation('keys', '1-30'),
   simulation('transfers', '1-40', [948399685]),
   simulation('deletion', '1-16'),
-  // FAULT-902, FAULT-903, two for FAULT-904, FAULT-914, a twin that must read from the bucket, FAULT-918, FAULT-920, and a twin that must skip.
+  // FAULT-902, FAULT-903, two for FAULT-904, FAULT-914, a twin that must read from the bucket, FAULT-918, FAULT-920, a twin that must skip,
+  // and FAULT-923.
   simulation(
     'tiers',
     '1-16',
-    [32001054, 4035347, 31000008, 32001066, 2001496971, 1571466742, 927127104, 1005416580, 1027335276],
+    [32001054, 4035347, 31000008, 32001066, 2001496971, 1571466742, 927127104, 1005416580, 1027335276, 1701072549],
   ),
   // FAULT-901, FAULT-905 and FAULT-919.
   simulation('mirror', '1-40', [31000273, 1022926709, 792466852]),

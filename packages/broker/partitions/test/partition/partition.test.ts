@@ -217,6 +217,22 @@ test('a slow read returns no aborted batch whose transaction was deleted meanwhi
   await node.stop();
 });
 
+test('a read that a deletion overtakes reports no log start above its records (FAULT-923)', async () => {
+  const { node, partition, fetch } = await setUp({ tailCacheBytesMax: 0, readMs: () => 500 });
+  for (const value of ['a', 'b', 'c']) produce(partition, value);
+  await node.time.advance(100);
+
+  const results = fetchCommitted(fetch, 1);
+  await node.time.advance(1);
+  await node.settle(partition.deleteRecordsBefore(2 as Offset));
+  const whileDeleting = results.length;
+  await node.time.advance(2000);
+
+  expect(whileDeleting).toBe(0);
+  expect(results).toMatchObject([{ error: ErrorCode.NONE, messages: 3, logStartOffset: 0, highWatermark: 3 }]);
+  await node.stop();
+});
+
 test('a leader that loses its leadership rejects waiting requests, and accepts new ones only when it leads again', async () => {
   const { node, partition } = await setUp();
   const waiting = produce(partition, 'a');

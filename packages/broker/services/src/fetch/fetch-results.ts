@@ -67,7 +67,11 @@ export function foundFetch(
   reading?: Reading,
 ): FetchResult {
   const isRead = found !== undefined && reading !== undefined;
-  const logStartOffset = partition.records.startOffset;
+  // A read at 175 may end after a deletion up to 322. As in Kafka, no returned record lies below the reported start (FAULT-923).
+  const logStartOffset = Math.min(
+    partition.records.startOffset,
+    isRead && found.bytes > 0 ? reading.startOffset : Infinity,
+  );
   return {
     error: ErrorCode.NONE,
     highWatermark: reportedEnd(partition, 'readUncommitted', logStartOffset),
