@@ -16,6 +16,8 @@ import type { FetchedAbort, FetchPartition, FetchRequest, FetchResult } from './
 export interface Reading {
   readonly startOffset: Offset;
   readonly endOffsetMax: Offset;
+  /** From before the read, as in Kafka. A read at 175 may end after a deletion up to 322, and must not report that start (FAULT-923). */
+  readonly logStartOffset: Offset;
 }
 
 const none: readonly Uint8Array[] = Object.freeze([]);
@@ -45,7 +47,11 @@ export function readingAt(
 ): Reading | FetchResult {
   const error = partition.checkEpoch(item.currentLeaderEpoch, rack !== '');
   if (error !== ErrorCode.NONE) return failedFetch(error, partition.currentLeader, partition);
-  const reading = { startOffset: item.fetchOffset as Offset, endOffsetMax: partition.readEnd(isolation) };
+  const reading = {
+    startOffset: item.fetchOffset as Offset,
+    endOffsetMax: partition.readEnd(isolation),
+    logStartOffset: partition.records.startOffset,
+  };
   if (readsFromNearest && rack !== '') {
     const preferredReplica = nearestReplica(partition, metadata.image(), { rack, caller, offset: reading.startOffset });
     if (preferredReplica !== undefined) return { ...foundFetch(partition, undefined, undefined), preferredReplica };
@@ -67,11 +73,7 @@ export function foundFetch(
   reading?: Reading,
 ): FetchResult {
   const isRead = found !== undefined && reading !== undefined;
-  // A read at 175 may end after a deletion up to 322. As in Kafka, no returned record lies below the reported start (FAULT-923).
-  const logStartOffset = Math.min(
-    partition.records.startOffset,
-    isRead && found.bytes > 0 ? reading.startOffset : Infinity,
-  );
+  const logStartOffset = reading?.logStartOffset ?? partition.records.startOffset;
   return {
     error: ErrorCode.NONE,
     highWatermark: reportedEnd(partition, 'readUncommitted', logStartOffset),
