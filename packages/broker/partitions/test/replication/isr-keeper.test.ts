@@ -305,7 +305,7 @@ test.each([
     partition.replicas?.subscribe(reader, 0 as Offset, time.clock.monotonicMs());
     keeper.check(partition);
     await time.advance(10);
-    const reading = { startOffset: 0 as Offset, endOffsetMax: 0 as Offset };
+    const reading = { startOffset: 0 as Offset, endOffsetMax: 0 as Offset, logStartOffset: 0 as Offset };
 
     expect(
       unreadAt(partition, reading, ErrorCode.CORRUPT_MESSAGE, { metadata: withoutRepairs(metadata) }),
