@@ -44,6 +44,8 @@ func copyInputs(bootstrap, name string) {
 		session, err := kgo.NewGroupTransactSession(
 			kgo.SeedBrokers(bootstrap),
 			kgo.AlwaysRetryEOF(),
+			// The client takes the address of a coordinator from its metadata, and a refused connection does not make it load that again.
+			kgo.MetadataMaxAge(10*time.Second),
 			kgo.TransactionalID(name),
 			kgo.ConsumerGroup(name),
 			kgo.ConsumeTopics(name+"-in"),
