@@ -149,7 +149,9 @@ export class StandbyService {
       return { ok: true, reply: await work() };
     } catch (error) {
       const isTransient = error instanceof RpcError && error.code === 'unavailable';
-      return failure(isTransient ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.POLICY_VIOLATION, messageOf(error));
+      if (!isTransient) return failure(ErrorCode.POLICY_VIOLATION, messageOf(error));
+      // A change may have been committed. A description has had no effect, so the client can ask another node.
+      return failure(operation === 'alter' ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.NOT_CONTROLLER, messageOf(error));
     }
   }
 
