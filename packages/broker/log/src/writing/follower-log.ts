@@ -72,8 +72,8 @@ export async function startLogAt(
 }
 
 /**
- * The producer states, if the producers will send the batches from `offset` on again (FAULT-920). They do not repeat a committed batch, nor
- * one that a standby has copied, because the primary has acknowledged it.
+ * The producer states, if the producers will send the batches from `offset` on again (FAULT-920). They do not repeat a committed batch.
+ * Nor do they repeat a batch that a standby has copied, because the primary has acknowledged it.
  */
 function statesIfUnacknowledged(core: LogCore, offset: number): ProducerStates | undefined {
   return offset >= core.offsets.highWatermark && core.settings.pointEnds === undefined ? core.producers : undefined;
