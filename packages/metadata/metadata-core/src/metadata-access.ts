@@ -1,7 +1,7 @@
 /**
  * The interface between a broker and the metadata. `MetadataService` implements it. A broker does not use the Raft log.
  */
-import type { MetadataOffset, ProtocolOutcome } from '@ottla/base';
+import { ErrorCode, type MetadataOffset, outcome, type ProtocolOutcome } from '@ottla/base';
 import type { BalancerAccess } from './balancer/balancer-access.ts';
 import type { MetadataCommand, ReplyTo } from './command.ts';
 import type { Watch, WatchFilter } from './coordination/watch.ts';
@@ -10,6 +10,12 @@ import type { MetadataImage } from './image.ts';
 import type { QuorumAccess } from './quorum/quorum-access.ts';
 import type { Revision } from './state/revision.ts';
 import type { KeepAliveResult, SessionId } from './state/session.ts';
+
+/** The response to a request that has not begun, because `caughtUp` returned false. The code makes a client try another node. */
+export const noMetadataLeader: ProtocolOutcome = outcome(
+  ErrorCode.NOT_CONTROLLER,
+  'No metadata leader can be reached at the moment; try again shortly.',
+);
 
 export interface MetadataAccess {
   /** The Raft quorum that stores the metadata. */

@@ -4,7 +4,13 @@
  */
 import { ErrorCode, messageOf, type RpcCallInfo, RpcError, type RpcStream } from '@ottla/base';
 import { type Caller, type Client, clusterResource } from '@ottla/login';
-import { effectiveConfigOf, emptyImage, topicConfigDeclarations, topicConfigValue } from '@ottla/metadata-core';
+import {
+  effectiveConfigOf,
+  emptyImage,
+  noMetadataLeader,
+  topicConfigDeclarations,
+  topicConfigValue,
+} from '@ottla/metadata-core';
 import { failure, type PointHolds, type Submitted } from '@ottla/partitions';
 import { type ChangeSiteRequest, type DescribeStandbyResponse, type PairSiteRequest, sitesService } from '@ottla/rpc';
 import type { PeerCallServer } from '../peers/peer-call-server.ts';
@@ -101,7 +107,6 @@ export class StandbyService {
   describe(caller: Caller): Promise<Submitted<DescribeStandbyResponse>> {
     const { metadata, defaults } = this.#context;
     return this.#authorized(caller, 'describe', async () => {
-      if (!(await metadata.caughtUp())) throw new RpcError('unavailable', 'The metadata has no leader.');
       const image = metadata.image();
       const isTiered = (name: string): boolean =>
         topicConfigValue(image, name, defaults, topicConfigDeclarations.remoteStorageEnable);
@@ -145,6 +150,7 @@ export class StandbyService {
   ): Promise<Submitted<Reply>> {
     const refusal = this.#context.admission.refusal(caller, operation, clusterResource);
     if (refusal !== undefined) return failure(refusal);
+    if (!(await this.#context.metadata.caughtUp())) return failure(noMetadataLeader);
     try {
       return { ok: true, reply: await work() };
     } catch (error) {

@@ -15,6 +15,7 @@ import {
   listKeys,
   type MetadataAccess,
   type MetadataImage,
+  noMetadataLeader,
   type ReplyTo,
   type Revision,
   type SessionId,
@@ -91,7 +92,7 @@ export class CoordinationService {
     if (this.#isBrokerSession(session)) return brokersSession;
     const sign = await this.#metadata.keepAlive(session);
     if (sign === 'alive') return success;
-    return sign === 'notLeader' ? noLeader : sessionGone(session);
+    return sign === 'notLeader' ? noMetadataLeader : sessionGone(session);
   }
 
   key(caller: Caller, request: Read & { readonly path: string }): Promise<Found<KeyState | undefined>> {
@@ -171,7 +172,7 @@ export class CoordinationService {
     rights: readonly Right[],
     read: (image: MetadataImage) => Value,
   ): Promise<Found<Value>> {
-    if (!stale && !(await this.#metadata.caughtUp())) return failure(noLeader);
+    if (!stale && !(await this.#metadata.caughtUp())) return failure(noMetadataLeader);
     const image = this.#metadata.image();
     const refusal = this.#refusal(caller, rights);
     return refusal === undefined ? { ok: true, reply: { image, value: read(image) } } : failure(refusal);
@@ -228,7 +229,7 @@ export class CoordinationService {
     sessions: readonly SessionId[],
     check: () => ProtocolOutcome | undefined,
   ): Promise<ProtocolOutcome | undefined> {
-    if (!(await this.#metadata.caughtUp())) return noLeader;
+    if (!(await this.#metadata.caughtUp())) return noMetadataLeader;
     return this.#hasNewerSessionId(sessions) ? sessionGone(Math.max(...sessions)) : check();
   }
 
@@ -299,9 +300,4 @@ const reservedKey: ProtocolOutcome = {
 const reservedUse: ProtocolOutcome = {
   code: ErrorCode.INVALID_REQUEST,
   message: `keys below ${usesPrefix} are uses of topics; remove them with "ottla topic forget-uses", or choose another path`,
-};
-
-const noLeader: ProtocolOutcome = {
-  code: ErrorCode.NOT_CONTROLLER,
-  message: 'no metadata leader can be reached at the moment; try again shortly',
 };

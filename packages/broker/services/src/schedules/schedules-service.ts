@@ -4,6 +4,7 @@ import {
   isInternalTopic,
   keyAt,
   levelProblem,
+  noMetadataLeader,
   standbyRefusal,
   type TopicState,
   topicByName,
@@ -28,10 +29,6 @@ import {
 type SchedulesContext = ServiceContext<'metadata' | 'defaults' | 'admission' | 'clock'>;
 
 const invalid = (sentence: string): ProtocolOutcome => outcome(ErrorCode.INVALID_REQUEST, sentence);
-const noLeader = outcome(
-  ErrorCode.NOT_CONTROLLER,
-  'No metadata leader can be reached at the moment; try again shortly.',
-);
 const changedMeanwhile = outcome(ErrorCode.REQUEST_TIMED_OUT, 'The schedule was changed at the same time; try again.');
 
 /** Changes and lists schedules. A change needs the `write` permission on the topic. */
@@ -95,7 +92,7 @@ export class SchedulesService {
   /** The schedules of topics that the caller may read. An empty name means all topics. */
   async list(caller: Caller, topicName: string): Promise<Submitted<ScheduleState[]>> {
     const { metadata, admission } = this.#context;
-    if (!(await metadata.caughtUp())) return failure(noLeader);
+    if (!(await metadata.caughtUp())) return failure(noMetadataLeader);
     const image = metadata.image();
     const reply = scheduleKeys(image).flatMap((key) => {
       const stored = readSchedule(key);
@@ -126,7 +123,7 @@ export class SchedulesService {
       levelProblem(metadata.image(), 'shareGroups');
     if (refusal !== undefined) return failure(refusal);
     if (isInternalTopic(name)) return failure(ErrorCode.INVALID_TOPIC_EXCEPTION, `Only brokers write to ${name}.`);
-    if (!(await metadata.caughtUp())) return failure(noLeader);
+    if (!(await metadata.caughtUp())) return failure(noMetadataLeader);
     const topic = topicByName(metadata.image(), name);
     if (topic !== undefined) return { ok: true, reply: topic };
     return failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no topic ${name}; create it first.`);

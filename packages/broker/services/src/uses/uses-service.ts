@@ -11,6 +11,7 @@ import {
   type KeyOperation,
   levelProblem,
   type MetadataImage,
+  noMetadataLeader,
   operationsPerTransactionMax,
   topicByName,
   topicConfigDeclarations,
@@ -31,10 +32,6 @@ type UsesContext = Pick<QueuesOptions, 'metadata' | 'defaults' | 'admission' | '
 /** The topic in which relays of outbox tables note the rows that they have published. Its name is fixed, so nobody declares it. */
 const outboxTopic = 'ottla-outbox';
 
-const noLeader = outcome(
-  ErrorCode.NOT_CONTROLLER,
-  'No metadata leader can be reached at the moment; try again shortly.',
-);
 const tooMany = outcome(
   ErrorCode.POLICY_VIOLATION,
   `A cluster has at most ${declaredUsesMax} declared uses of topics; remove those of retired applications with "ottla topic forget-uses".`,
@@ -85,7 +82,7 @@ export class UsesService {
     const { kind, name } = request;
     const problem = declarationProblem(request);
     if (problem !== undefined) return failure(ErrorCode.INVALID_REQUEST, problem);
-    if (!(await metadata.caughtUp())) return failure(noLeader);
+    if (!(await metadata.caughtUp())) return failure(noMetadataLeader);
     const tooNew = levelProblem(metadata.image(), 'declaredUses');
     if (tooNew !== undefined) return failure(tooNew);
     const all = declaredUses(metadata.image());

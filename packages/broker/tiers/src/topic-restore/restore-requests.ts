@@ -1,5 +1,12 @@
-import { ErrorCode, messageOf, outcome, succeeded, type TopicId } from '@ottla/base';
-import { hasCapability, isRestoring, type KeptPoint, levelProblem, type SealedEnds } from '@ottla/metadata-core';
+import { ErrorCode, messageOf, succeeded, type TopicId } from '@ottla/base';
+import {
+  hasCapability,
+  isRestoring,
+  type KeptPoint,
+  levelProblem,
+  noMetadataLeader,
+  type SealedEnds,
+} from '@ottla/metadata-core';
 import { failure, type Submitted } from '@ottla/partitions';
 import type { RestoreTopicRequest, RestoreTopicResponse } from '@ottla/rpc';
 import type { StorageContext } from '../context.ts';
@@ -39,9 +46,7 @@ export class RestoreRequests {
   /** A repeated request finds the topic of the first one, and changes nothing. Never rejects. */
   async handle(request: RestoreTopicRequest): Promise<Submitted<RestoreTopicResponse>> {
     const { metadata } = this.#context;
-    const problem = (await metadata.caughtUp())
-      ? levelProblem(metadata.image(), 'topicRestores')
-      : outcome(ErrorCode.REQUEST_TIMED_OUT, 'The metadata has no leader.');
+    const problem = (await metadata.caughtUp()) ? levelProblem(metadata.image(), 'topicRestores') : noMetadataLeader;
     if (problem !== undefined) return failure(problem);
     const key = this.#keyOf(request);
     const response = await this.#respond(key, request).catch((error: unknown) =>
