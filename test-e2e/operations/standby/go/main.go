@@ -44,7 +44,7 @@ func copyInputs(bootstrap, name string) {
 		session, err := kgo.NewGroupTransactSession(
 			kgo.SeedBrokers(bootstrap),
 			kgo.AlwaysRetryEOF(),
-			// The client takes the address of a coordinator from its metadata, and a refused connection does not make it load that again.
+			// After a switch, franz-go dials the coordinator of the closed site until it refreshes its metadata.
 			kgo.MetadataMaxAge(10*time.Second),
 			kgo.TransactionalID(name),
 			kgo.ConsumerGroup(name),
