@@ -255,6 +255,8 @@ export class ContainerCluster implements ChaosCluster {
       .withNetwork(this.#network)
       .withEntrypoint(['sleep', 'infinity'])
       .withHealthCheck(noHealthCheck)
+      // By default, Testcontainers would wait for the first health check.
+      .withWaitStrategy(Wait.forSuccessfulCommand('true'))
       .withUser(`${process.getuid?.() ?? 0}`)
       .withBindMounts([{ source: root, target: root, mode: 'ro' }])
       .start();
