@@ -1,6 +1,6 @@
 import { ErrorCode, succeeded, success } from '@ottla/base';
 import { type Caller, clusterResource } from '@ottla/login';
-import { type BalancerStatus, topicByName } from '@ottla/metadata-core';
+import { type BalancerStatus, noMetadataLeader, topicByName } from '@ottla/metadata-core';
 import { failure, type Submitted } from '@ottla/partitions';
 import type { ServiceContext } from '../service-context.ts';
 import { submit } from '../submit.ts';
@@ -27,7 +27,7 @@ export class BalancerService {
     const { admission, metadata } = this.#context;
     const refusal = admission.refusal(caller, 'alter', clusterResource);
     if (refusal !== undefined) return failure(refusal);
-    if (!(await metadata.caughtUp())) return failure(ErrorCode.NOT_CONTROLLER);
+    if (!(await metadata.caughtUp())) return failure(noMetadataLeader);
     const topic = topicByName(metadata.image(), name);
     if (topic === undefined)
       return failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `There is no topic ${name.slice(0, 249)}.`);

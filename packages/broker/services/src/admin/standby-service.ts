@@ -126,7 +126,7 @@ export class StandbyService {
   }
 
   pair(caller: Caller, request: PairSiteRequest): Promise<Submitted<Record<string, never>>> {
-    return this.#authorized(caller, 'alter', async () => {
+    return this.#authorized(caller, 'pair', async () => {
       const { otherClusterId, isStandby, validateOnly } = request;
       await (await this.#load()).pair(request);
       if (!validateOnly) this.#context.admission.audit.changed(caller, 'standby.pair', { otherClusterId, isStandby });
@@ -135,7 +135,7 @@ export class StandbyService {
   }
 
   change(caller: Caller, request: ChangeSiteRequest): Promise<Submitted<Record<string, never>>> {
-    return this.#authorized(caller, 'alter', async () => {
+    return this.#authorized(caller, 'change', async () => {
       const { action, ...fields } = request;
       await (await this.#load()).change(request);
       this.#context.admission.audit.changed(caller, `standby.${action}`, fields);
@@ -145,18 +145,20 @@ export class StandbyService {
 
   async #authorized<Reply>(
     caller: Caller,
-    operation: 'describe' | 'alter',
+    request: 'describe' | 'pair' | 'change',
     work: () => Promise<Reply>,
   ): Promise<Submitted<Reply>> {
+    const operation = request === 'describe' ? 'describe' : 'alter';
     const refusal = this.#context.admission.refusal(caller, operation, clusterResource);
     if (refusal !== undefined) return failure(refusal);
-    if (!(await this.#context.metadata.caughtUp())) return failure(noMetadataLeader);
+    // A pairing waits for an election instead, because the other site may have its secret already.
+    if (request !== 'pair' && !(await this.#context.metadata.caughtUp())) return failure(noMetadataLeader);
     try {
       return { ok: true, reply: await work() };
     } catch (error) {
       const isTransient = error instanceof RpcError && error.code === 'unavailable';
       if (!isTransient) return failure(ErrorCode.POLICY_VIOLATION, messageOf(error));
-      // A change may have been committed. A description has had no effect, so the client can ask another node.
+      // A change may have been committed. A description can be repeated, so the client can ask another node.
       return failure(operation === 'alter' ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.NOT_CONTROLLER, messageOf(error));
     }
   }
