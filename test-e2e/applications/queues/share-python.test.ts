@@ -31,7 +31,6 @@ test("Python's share consumer accepts, retries and rejects jobs, and follows the
   const python = need(await findPython());
   const node = await startNode();
   await node.admin.createTopics([
-    { name: topic, partitions: 1 },
     { name: deadLetters, partitions: 1, configs: { 'errors.deadletterqueue.group.enable': 'true' } },
   ]);
   for (const command of guideCommands(page)) await node.mustCli(...command);
