@@ -2,7 +2,6 @@
 # check.sh: opens what earlier releases stored with the build of this repository, and compares everything that a user stored.
 # One line a directory; exit 1 when anything differs. `check.sh --write VERSION` makes the directories of a new format version.
 # The variables FORMAT and KIND choose directories, as in `FORMAT=3 KIND=streams check.sh`.
-# OTTLA_E2E_SIZE=small leaves out the kind `clean`: the nodes of `cluster` have stopped cleanly too.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 write=; [ "${1:-}" = --write ] && write=$2
@@ -156,7 +155,6 @@ check() { # check ARCHIVE [FOLDER]: without this folder of the archive
   stop TERM
 }
 for archive in "$here"/${FORMAT:-*}/${KIND:-*}.tar.xz; do
-  [[ ${OTTLA_E2E_SIZE:-} != small || $archive != */clean.tar.xz ]] || continue
   check "$archive"
   # The stores are then restored from their changelogs.
   [[ $archive != */streams.tar.xz ]] || check "$archive" state
