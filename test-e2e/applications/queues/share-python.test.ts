@@ -33,8 +33,6 @@ test("Python's share consumer accepts, retries and rejects jobs, and follows the
   await node.admin.createTopics([
     { name: deadLetters, partitions: 1, configs: { 'errors.deadletterqueue.group.enable': 'true' } },
   ]);
-  for (const command of guideCommands(page)) await node.mustCli(...command);
-  await node.mustCli('config', 'set', 'group', 'python-workers', `errors.deadletterqueue.topic.name=${deadLetters}`);
   const producer = new Producer({ bootstrapServers: node.bootstrap() });
   try {
     await producer.sendMany([
@@ -44,6 +42,9 @@ test("Python's share consumer accepts, retries and rejects jobs, and follows the
       { topic, value: 'flaky' },
       { topic, value: 'failing', headers: { 'ottla-attempts': '1' } },
     ]);
+    // The producer has created a plain topic, on which a new group would skip these jobs.
+    for (const command of guideCommands(page)) await node.mustCli(...command);
+    await node.mustCli('config', 'set', 'group', 'python-workers', `errors.deadletterqueue.topic.name=${deadLetters}`);
     const deliveries: string[] = [];
     const worker = { hasEnded: false };
     const program = handler + guideBlocks(page, 'python').join('').replace('127.0.0.1:9092', node.kafkaBootstrap());

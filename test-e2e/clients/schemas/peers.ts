@@ -6,7 +6,7 @@ import { pythonWith } from '../../support/python-environment.ts';
 import type { Found } from '../../support/requirements.ts';
 
 const javaScriptClient = '@confluentinc/schemaregistry@1.10.1';
-const pythonClient = 'confluent-kafka[avro,json,protobuf,schemaregistry]==2.16.2';
+const pythonClient = 'confluent-kafka[avro,json,protobuf,schemaregistry]==2.17.0';
 
 /** The folder with Confluent's JavaScript client, which is too large for the workspace. */
 export async function findConfluentJavaScript(): Promise<Found<string>> {
