@@ -1,9 +1,7 @@
 topics:
   shop.orders:
     partitions: 3
-    configs: { key.index.enable: true, retention.ms: -1 }
-  shop.orders.dead:
-    configs: { retention.ms: 30d }
+    configs: { key.index.enable: true }
   shop.public.sales:
     partitions: 3
     configs: { cleanup.policy: compact }
@@ -16,7 +14,7 @@ acls:
   - { principal: shop, topic: [shop.orders, shop.receipts], operations: [read, write] }
   - { principal: shop, group: [shop.receipts, shop.sales], operations: [read] }
   - { principal: shop, transactionalId: shop-, prefix: true, operations: [write] }
-  - { principal: shop, topic: shop.orders.dead, operations: [write] }
+  - { principal: shop, topic: shop.orders.dead, operations: [write, create] }
   - { principal: shop, topic: shop.shipments, role: [adder, worker], steps: true }
   # The outbox
   - { principal: shop, topic: ottla-outbox, prefix: true, operations: [read, write, create, delete] }

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { createServer, type IncomingMessage } from 'node:http';
+import { createServer } from 'node:http';
 import { type AddressInfo, Server } from 'node:net';
 import { connect, consoleHandler } from 'ottla';
 import { openDatabase } from './database.ts';
@@ -12,8 +12,7 @@ import { type OrderEvent, startShipping } from './shipping.ts';
 
 const port = Number(process.env['PORT'] ?? 3000);
 const dataDir = process.env['DATA_DIR'] ?? 'ottla-data';
-const localUrls = [`http://127.0.0.1:${port}`, `http://localhost:${port}`];
-const urls = [...localUrls, ...(process.env['PUBLIC_URL']?.split(',') ?? [])];
+const urls = [`http://127.0.0.1:${port}`, `http://localhost:${port}`, ...(process.env['PUBLIC_URL']?.split(',') ?? [])];
 const origins = urls.map((url) => new URL(url).origin);
 const pool = process.env['PGHOST'] === undefined ? undefined : await openDatabase();
 const node = process.env['OTTLA_BOOTSTRAP_SERVER'] === undefined ? await startEmbedded(dataDir, origins) : undefined;
@@ -71,15 +70,15 @@ async function respond(method = '', url = ''): Promise<[type: string, body: stri
   return action === 'ottla.js' ? ['javascript', script] : ['html', page];
 }
 
-// A real shop checks sessions, and admits only its staff to the console. This one has no login, so it checks the host: a foreign page
-// could point its own name at 127.0.0.1.
-const isAt = (allowed: readonly string[], { headers }: Pick<IncomingMessage, 'headers'>): boolean =>
-  allowed.some((url) => new URL(url).hostname === headers.host?.replace(/:\d+$/, ''));
-const serveConsole = node && consoleHandler(node, { path: '/console', admit: (request) => isAt(localUrls, request) });
+// A real shop admits only its staff to the console. This one has no login, so the console's address is a secret.
+const consolePath = `/console/${randomUUID()}`;
+const serveConsole = node && consoleHandler(node, { path: consolePath, admit: () => true });
 
 const server = createServer((request, response) => {
-  if (!isAt(urls, request)) return void response.writeHead(403).end('To use this host name, add it to PUBLIC_URL.');
-  if (serveConsole !== undefined && request.url?.startsWith('/console')) return void serveConsole(request, response);
+  // A foreign page could point its own name at 127.0.0.1.
+  if (!urls.some((url) => new URL(url).hostname === request.headers.host?.replace(/:\d+$/, '')))
+    return void response.writeHead(403).end('To use this host name, add it to PUBLIC_URL.');
+  if (serveConsole !== undefined && request.url?.startsWith(consolePath)) return void serveConsole(request, response);
   respond(request.method, request.url).then(
     ([type, body]) => response.setHeader('content-type', `text/${type}; charset=utf-8`).end(body),
     (error: unknown) => {
@@ -104,4 +103,4 @@ async function stop(): Promise<void> {
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => void stop());
 
 const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-console.log(node === undefined ? address : `${address}\n${address}/console`);
+console.log(node === undefined ? address : `${address}\n${address}${consolePath}`);

@@ -19,11 +19,13 @@ test('the shop runs without a database', async ({ folder }) => {
       return response.resume().statusCode;
     };
     // As after DNS rebinding.
-    for (const path of ['/console/api/v1/topics', '/token/an-order'])
+    for (const path of [`${shop.path}/api/v1/topics`, '/token/an-order'])
       expect(await statusAt('localhost.example.org', path), path).toBe(403);
     // As behind a proxy.
     expect(await statusAt('shop.example.org', '/token/an-order')).toBe(200);
-    expect(await statusAt('shop.example.org', '/console/api/v1/topics')).toBe(403);
+    // By default, nginx sends the shop's own address as the host, so a visitor looks like a local user.
+    for (const path of ['/console/api/v1/topics', '/console/a-guess/api/v1/topics'])
+      expect(await (await fetch(`${shop.url}${path}`)).text(), path).not.toContain('shop.receipts');
   });
 });
 
@@ -108,7 +110,7 @@ async function withShop(env: Variables, use: (shop: Service) => Promise<void>): 
 async function sellOne(shop: Service): Promise<void> {
   const call = async (method: string, path: string): Promise<string> =>
     (await fetch(`${shop.url}${path}`, { method })).text();
-  const recordsOf = (topic: string): Promise<string> => call('GET', `/console/api/v1/topics/${topic}/browse`);
+  const recordsOf = (topic: string): Promise<string> => call('GET', `${shop.path}/api/v1/topics/${topic}/browse`);
 
   for (const country of ['CZ', badCountry])
     expect(await call('POST', `/pay/${await call('POST', '/orders')}/${country}`)).toBe('paid');

@@ -133,6 +133,8 @@ export class Service {
   readonly name: string;
   /** Set while a load balancer would send it requests. */
   url: string | undefined;
+  /** The path of the last address that it has printed. */
+  path: string | undefined;
   /** Set while it runs. */
   pid: number | undefined;
   readonly #command: Command;
@@ -159,8 +161,8 @@ export class Service {
     });
     for (const stream of [child.stdout, child.stderr])
       createInterface(stream).on('line', (text) => {
-        const url = /(?:^|REST API is at )(http:\/\/[\d.:]+)\S*$/.exec(text)?.[1];
-        if (url !== undefined) this.url = url;
+        const [, url, path] = /(?:^|REST API is at )(http:\/\/[\d.:]+)(\S*)$/.exec(text) ?? [];
+        if (url !== undefined) [this.url, this.path] = [url, path];
         else if (!/^(receipt for |\s+at )/.test(text))
           this.#warnings.push({ source: this.name, atMs: Date.now(), text });
       });
