@@ -13,6 +13,8 @@ import { type OrderEvent, startShipping } from './shipping.ts';
 const port = Number(process.env['PORT'] ?? 3000);
 const dataDir = process.env['DATA_DIR'] ?? 'ottla-data';
 const urls = [`http://127.0.0.1:${port}`, `http://localhost:${port}`, ...(process.env['PUBLIC_URL']?.split(',') ?? [])];
+if (!urls.every((url) => /^https?:\/\/./i.test(url.trim())))
+  throw new Error('PUBLIC_URL needs a full address, such as https://shop.example.org');
 const origins = urls.map((url) => new URL(url).origin);
 const pool = process.env['PGHOST'] === undefined ? undefined : await openDatabase();
 const node = process.env['OTTLA_BOOTSTRAP_SERVER'] === undefined ? await startEmbedded(dataDir, origins) : undefined;
