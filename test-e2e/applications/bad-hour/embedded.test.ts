@@ -29,6 +29,18 @@ test('the shop runs without a database', async ({ folder }) => {
   });
 });
 
+test.for(['shop.example.org', 'localhost:8080', 'https://shop.example.org,shop.example.com'])(
+  'the shop names the cause if its public address is %s',
+  async (address, { folder }) => {
+    const shop = shopWith({ DATA_DIR: folder, PUBLIC_URL: address }, []);
+    try {
+      await expect(shop.start()).rejects.toThrow('Error: PUBLIC_URL needs a full address');
+    } finally {
+      await shop.kill();
+    }
+  },
+);
+
 test('the shop keeps its report in a database, also after a kill', async ({ folder, need }) => {
   const postgres = await Postgres.started(need(findPostgres()), ['wal_level=logical']);
   const env = { DATA_DIR: folder, ...postgres.env, PGPASSWORD: 'not checked' };

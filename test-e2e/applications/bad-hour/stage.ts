@@ -133,7 +133,7 @@ export class Service {
   readonly name: string;
   /** Set while a load balancer would send it requests. */
   url: string | undefined;
-  /** The path of the last address that it has printed. */
+  /** The path of the last address that it has printed. For a shop with an embedded node, that is the secret path of its console. */
   path: string | undefined;
   /** Set while it runs. */
   pid: number | undefined;
