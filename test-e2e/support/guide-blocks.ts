@@ -2,10 +2,13 @@
 import { readFileSync } from 'node:fs';
 import { root } from './processes.ts';
 
+export const guideText = (page: string): string => readFileSync(`${root}docs/guides/${page}`, 'utf8');
+
 /** The blocks in this language, in the order of the page. */
 export function guideBlocks(page: string, language: string): string[] {
-  const text = readFileSync(`${root}docs/guides/${page}`, 'utf8');
-  const blocks = [...text.matchAll(/^```(\w+)[^\n]*\n(.*?)^```$/gms)].filter(([, name]) => name === language);
+  const blocks = [...guideText(page).matchAll(/^```(\w+)[^\n]*\n(.*?)^```$/gms)].filter(
+    ([, name]) => name === language,
+  );
   return blocks.map(([, , code = '']) => code);
 }
 
