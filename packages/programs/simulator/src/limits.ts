@@ -48,6 +48,9 @@ export const seedsToFindPlant = 200;
 /** States that the search for a linearization of one part of a history may store. Above: undecided. */
 export const statesPerSearchMax = 200_000;
 
+/** For each early round of that search: how many writes that no client has seen it may assume between two responses. The last round has no limit. */
+export const guessesPerGapMax: readonly number[] = [1, 2];
+
 /** Milliseconds for the first start of a metadata cluster. Above: a violation. */
 export const metadataStartWithinMs = 20_000;
 

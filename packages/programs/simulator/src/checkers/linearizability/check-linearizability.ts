@@ -8,7 +8,7 @@ import { describeCall, type KeyCall, mayWrite } from './key-call.ts';
 import { KeyModel } from './key-model.ts';
 import { partsOf } from './parts.ts';
 import { revisionsSeen } from './revisions-seen.ts';
-import { Search } from './search.ts';
+import { search } from './search.ts';
 
 /** `undecided`: the search reached its limit. This proves nothing. */
 export type Verdict =
@@ -31,7 +31,7 @@ export function checkLinearizability(history: readonly KeyCall[], options: Linea
   const parts = partsOf(calls);
   let undecided: Verdict | undefined;
   for (const numbers of parts) {
-    const result = new Search({ calls, numbers, model, hint, statesMax }).run();
+    const result = search({ calls, numbers, model, hint, statesMax });
     if (result.kind === 'illegal') return illegal(calls[result.stuck], numbers.length);
     if (result.kind === 'undecided')
       undecided = { kind: 'undecided', message: `${numbers.length} calls lead to more than ${statesMax} states` };

@@ -7,7 +7,11 @@
  *
  * The calls that are probably next are tried first (`hint`), so a valid history needs almost no search. The order of
  * the attempts does not change the result.
+ *
+ * A guess is a write whose response and value no client has seen. If one delete among 23 such writes has happened, each wrong guess
+ * is followed by all subsets of the other 22. So `search` first allows only a few guesses between two responses.
  */
+import { guessesPerGapMax } from '../../limits.ts';
 import type { KeyCall } from './key-call.ts';
 import type { KeyModel, ModelState } from './key-model.ts';
 
@@ -23,7 +27,7 @@ export interface SearchOptions {
   /** In the order of their starts. */
   readonly numbers: readonly number[];
   readonly model: KeyModel;
-  /** Calls with a lower value are tried first. */
+  /** Calls with a lower value are tried first. Infinite for a guess. */
   readonly hint: (number: number) => number;
   /** States that may be stored. Above: undecided. */
   readonly statesMax: number;
@@ -33,12 +37,22 @@ interface Frame {
   readonly state: ModelState;
   /** The calls that were completed between the previous frame and this one. */
   readonly done: readonly number[];
+  /** The guesses since the last call with a response. */
+  readonly guesses: number;
   readonly candidates: readonly number[];
   next: number;
 }
 
-export class Search {
+/** An order is valid whichever round finds it. Only the last round tries every order, so only it can show that there is none. */
+export function search(options: SearchOptions): SearchResult {
+  for (const guessesMax of guessesPerGapMax)
+    if (new Round(options, guessesMax).run().kind === 'linearizable') return { kind: 'linearizable' };
+  return new Round(options, Number.POSITIVE_INFINITY).run();
+}
+
+class Round {
   readonly #options: SearchOptions;
+  readonly #guessesMax: number;
   readonly #withResponse: readonly number[];
   readonly #withoutResponse: readonly number[];
   readonly #completedCalls = new Set<number>();
@@ -49,15 +63,16 @@ export class Search {
   #furthest = -1;
   #stuck = -1;
 
-  constructor(options: SearchOptions) {
+  constructor(options: SearchOptions, guessesMax: number) {
     const { calls, numbers } = options;
     this.#options = options;
+    this.#guessesMax = guessesMax;
     this.#withResponse = numbers.filter((number) => calls[number]?.returned !== undefined);
     this.#withoutResponse = numbers.filter((number) => calls[number]?.returned === undefined);
   }
 
   run(): SearchResult {
-    this.#enter(new Map(), []);
+    this.#enter(new Map(), [], 0);
     for (let frame = this.#frames.at(-1); frame !== undefined; frame = this.#frames.at(-1)) {
       if (this.#firstOpen >= this.#withResponse.length) return { kind: 'linearizable' };
       const number = frame.candidates[frame.next];
@@ -70,15 +85,17 @@ export class Search {
   }
 
   #tryNext(frame: Frame, number: number): void {
+    const guesses = frame.guesses + (Number.isFinite(this.#options.hint(number)) ? 0 : 1);
+    if (guesses > this.#guessesMax) return;
     const after = this.#options.model.after(frame.state, number);
     // A call without a response that changes nothing now can also happen later or never.
     if (after === undefined || after === frame.state) return;
     this.#mark(number);
-    this.#enter(after, [number]);
+    this.#enter(after, [number], guesses);
   }
 
   /** Continues from a state, unless the search has done so before. */
-  #enter(state: ModelState, done: number[]): void {
+  #enter(state: ModelState, done: number[], guesses: number): void {
     for (let idle = this.#nextNoOpCall(state); idle !== undefined; idle = this.#nextNoOpCall(state)) {
       this.#mark(idle);
       done.push(idle);
@@ -90,7 +107,8 @@ export class Search {
     }
     this.#visitedStates.add(key);
     this.#noteProgress();
-    this.#frames.push({ state, done, candidates: this.#candidates(), next: 0 });
+    const hasResponse = done.some((number) => this.#options.calls[number]?.returned !== undefined);
+    this.#frames.push({ state, done, guesses: hasResponse ? 0 : guesses, candidates: this.#candidates(), next: 0 });
   }
 
   #leave({ done }: Frame): void {
@@ -125,8 +143,7 @@ export class Search {
     const open = this.#withoutResponse.filter(
       (number) => !this.#completedCalls.has(number) && (calls[number]?.calledAt ?? 0) <= endsAt,
     );
-    // Of the writes that nobody has seen, the latest most likely explains a response. Old writes that are tried first change other keys,
-    // and the search then goes through all subsets of those writes.
+    // Of the guesses, the latest most likely explains a response.
     return [...next, ...open].sort((one, other) => hint(one) - hint(other) || other - one);
   }
 

@@ -155,6 +155,31 @@ test('a stale read of a state that never existed is found', () => {
   expect(checkRevisions(history)).not.toEqual([]);
 });
 
+// A partitioned leader leaves many writes without a response. Few of them have happened, and not always the latest.
+test.each([
+  ['a delete', [remove(2, 3, undefined)], []],
+  [
+    'a delete and an overwritten put',
+    [remove(2, 3, undefined), put('b', 2, 3, undefined), put('c', 2, 3, undefined)],
+    [{ path, ...view('c', 4, 2, 3) }],
+  ],
+])('the search finds %s among 24 lost writes', (_, happened, keys) => {
+  const lost = Array.from({ length: 24 }, (_, index) => put(`v${index}`, 4, 5, undefined, `/lost/${index % 3}`));
+  const history: KeyCall[] = [
+    put('a', 0, 1, { revision: 1 }),
+    ...happened,
+    ...lost,
+    {
+      client: 'r',
+      calledAt: 6,
+      request: { kind: 'list', prefix: '/', stale: false },
+      returned: { at: 7, answer: { kind: 'list', revision: 4, keys } },
+    },
+  ];
+
+  expect(checkLinearizability(history, { statesMax: 10_000 }).kind).toBe('linearizable');
+});
+
 test('a search that reaches its limit has the result unknown', () => {
   const open = Array.from({ length: 12 }, (_, index) => put(`v${index}`, 0, 1, undefined));
   const history = [...open, get(2, 3, 40, view('v11', 40, 12, 29)), get(4, 5, 41, view('z', 41, 1))];
